@@ -42,6 +42,8 @@ public record ErrorDetail(Kind kind, Bytes subject) {
         /** The host is unknown, or all connections to it have failed before the client's timeout. */
         NOT_LISTENING,
         /** The request needs a newer log format. */
-        LOG_FORMAT
+        LOG_FORMAT,
+        /** The client's password is missing or refused, or its certificate is refused in the TLS handshake. */
+        LOGIN
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ratiskv.client.fake.FakeMember.Action;
+import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.SettleRequest;
 import io.ratiskv.protocol.SettleRequest.Kind;
@@ -13,15 +14,14 @@ import java.lang.reflect.InvocationTargetException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The outcome of a message whose handler throws or whose commit is rejected. The members ignore delays, as in log
@@ -61,31 +61,24 @@ class HandlerFailuresTest extends QueueFixture {
         assertThat(settlements(Kind.RETRY)).hasSize(1);
     }
 
+    /** The settlements succeed, as they do if the client connects again only after the refusal. */
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void refused_credentials_are_not_blamed_on_the_messages(boolean deadLetters) {
-        Set<Long> refused = ConcurrentHashMap.newKeySet();
-        List<Integer> failures = new CopyOnWriteArrayList<>();
+    @CsvSource({"certificate, false", "certificate, true", "credentials, true", "login, true", "jwt-expired, true"})
+    void refused_credentials_are_not_blamed_on_the_messages(String field, boolean deadLetters) {
+        AtomicInteger commits = new AtomicInteger();
         send("a", "b", "c");
-        // The refusal lasts until the consumer has tried to return each message.
-        one.script(request -> {
-            if (refused.size() == 3 || !(request.hasCommit() || request.hasTxn())) {
-                return Action.SERVE;
-            }
-            request.getTxn()
-                    .getSuccessList()
-                    .forEach(operation -> refused.add(operation.getSettle().getToken()));
-            return Action.error(ErrorCode.UNAUTHENTICATED);
-        });
+        Error.Builder refusal =
+                Error.newBuilder().setCode(ErrorCode.UNAUTHENTICATED).setField(field);
+        one.script(request ->
+                request.hasCommit() && commits.incrementAndGet() <= 3 ? Action.error(refusal) : Action.SERVE);
         Consume jobs = Consume.from("jobs").prefetch(3);
-        queues.consume(deadLetters ? jobs.noRetryOn(RuntimeException.class) : jobs, (message, tx) -> {
-            failures.add(message.failures());
-            tx.put("effect/" + message.bodyText(), "1");
-        });
+        queues.consume(
+                deadLetters ? jobs.noRetryOn(RuntimeException.class) : jobs,
+                (message, tx) -> tx.put("failures/" + message.bodyText(), "" + message.failures()));
         awaitEmpty();
+        assertThat(commits).hasValue(6);
         assertThat(List.of("a", "b", "c"))
-                .allSatisfy(body -> assertThat(value("effect/" + body)).isPresent());
-        assertThat(failures).hasSizeGreaterThanOrEqualTo(6).containsOnly(0);
+                .allSatisfy(body -> assertThat(value("failures/" + body)).contains("0"));
     }
 
     @Test

@@ -164,6 +164,7 @@ public final class Errors {
             case "jwt", "jwt-expired" -> ErrorDetail.of(Kind.LOGIN_TOKEN, "");
             case "jwt-supplier" -> Refusals.TOKEN_SUPPLIER;
             case "certificate" -> ErrorDetail.of(Kind.CLIENT_CERTIFICATE, "");
+            case "credentials", "login" -> ErrorDetail.of(Kind.LOGIN, "");
             default -> ErrorDetail.NONE;
         };
     }

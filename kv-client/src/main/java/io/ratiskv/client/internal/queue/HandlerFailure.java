@@ -51,16 +51,14 @@ final class HandlerFailure {
     }
 
     /**
-     * The error of the store that is to blame instead of the message: no leader, no space, a full target queue, or an
-     * incomplete upgrade.
+     * The error of the store that is to blame instead of the message: no leader, no space, a full target queue,
+     * refused credentials, or an incomplete upgrade.
      */
     Optional<KvException> transientError() {
         return find(KvException.class)
-                .filter(error -> OpenConsumer.isTransient(error) || error instanceof ProtocolMismatchException);
-    }
-
-    boolean isOfAccess() {
-        return chain.stream().anyMatch(Refusals::isOfAccess);
+                .filter(error -> OpenConsumer.isTransient(error)
+                        || Refusals.isOfCredentials(error)
+                        || error instanceof ProtocolMismatchException);
     }
 
     /** The exception and those of its causes that add information. */

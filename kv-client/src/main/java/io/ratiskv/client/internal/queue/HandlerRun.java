@@ -268,11 +268,10 @@ final class HandlerRun {
                 && !consume.queue().endsWith(".dead");
         String outcome =
                 dead ? " has failed, and is not retried" : " has failed, " + message.failures() + " times before";
-        Settlement blaming = dead
-                ? Settlement.dead(message, failure.reason())
-                : Settlement.retry(message, Duration.ZERO, failure.reason());
-        // If the settlement is refused like the handler, the cause is the client's credentials and not the message.
-        consumer.settle(blaming, failure.isOfAccess() ? Settlement.release(message) : blaming);
+        consumer.settle(
+                dead
+                        ? Settlement.dead(message, failure.reason())
+                        : Settlement.retry(message, Duration.ZERO, failure.reason()));
         context.health().failed(message.id(), this + outcome, failure);
     }
 

@@ -326,11 +326,6 @@ final class OpenConsumer {
 
     /** Settles a message, and retries that for as long as this consumer holds it. */
     void settle(Settlement settlement) {
-        settle(settlement, settlement);
-    }
-
-    /** @param afterRefusal replaces the settlement once the members have refused the client's credentials for it */
-    void settle(Settlement settlement, Settlement afterRefusal) {
         noteReturn(settlement);
         lock.lock();
         try {
@@ -339,10 +334,10 @@ final class OpenConsumer {
         } finally {
             lock.unlock();
         }
-        send(settlement, afterRefusal, 0);
+        settle(settlement, 0);
     }
 
-    private void send(Settlement settlement, Settlement afterRefusal, int tries) {
+    private void settle(Settlement settlement, int tries) {
         if (!holds(settlement.token())) {
             return;
         }
@@ -351,11 +346,9 @@ final class OpenConsumer {
                 // The retry has the same token, so it is idempotent.
                 cluster.abandon(unknown.id());
             }
-            if (failure instanceof KvException missed && isTransient(missed)) {
-                cluster.after(pauseNanos(tries), () -> send(settlement, afterRefusal, tries + 1));
-            } else if (Refusals.isOfAccess(failure)) {
-                // Members close a consumer for a lost grant, but not while its credentials are being replaced.
-                cluster.after(pauseNanos(tries), () -> send(afterRefusal, afterRefusal, tries + 1));
+            // Members close a consumer for a lost grant, but not while its credentials are being replaced.
+            if ((failure instanceof KvException missed && isTransient(missed)) || Refusals.isOfAccess(failure)) {
+                cluster.after(pauseNanos(tries), () -> settle(settlement, tries + 1));
             } else {
                 forget(settlement.token());
             }
@@ -380,7 +373,7 @@ final class OpenConsumer {
                 step = this::register;
             } else if (suspended && registered != 0) {
                 List<ReceivedMessage> unstarted = held.settleUnstarted();
-                step = () -> unstarted.stream().map(Settlement::release).forEach(release -> send(release, release, 0));
+                step = () -> unstarted.forEach(message -> settle(Settlement.release(message), 0));
             } else {
                 return;
             }

@@ -1,6 +1,7 @@
 package io.ratiskv.client.internal.support;
 
 import io.ratiskv.client.ErrorDetail;
+import io.ratiskv.client.KvException;
 import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.TlsException;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,14 @@ public final class Refusals {
     public static boolean isOfTokenSupplier(@Nullable Throwable failure) {
         return failure instanceof PermissionDeniedException denied
                 && denied.detail().equals(TOKEN_SUPPLIER);
+    }
+
+    /** Returns whether a certificate, password or token is refused, so that any other request would fail too. */
+    public static boolean isOfCredentials(KvException failure) {
+        return switch (failure.detail().kind()) {
+            case LOGIN, LOGIN_TOKEN, CLIENT_CERTIFICATE -> true;
+            default -> failure instanceof TlsException;
+        };
     }
 
     /** Returns whether the failure ends with a change of a user, a grant, a password or a certificate. */

@@ -3,6 +3,7 @@ package io.ratiskv.client.internal.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.PermissionDeniedException;
+import io.ratiskv.client.TlsException;
 import io.ratiskv.client.internal.support.Refusals;
 import org.junit.jupiter.api.Test;
 
@@ -13,6 +14,12 @@ class HandlerFailureTest {
 
         assertThat(new HandlerFailure(denied).transientError()).isEmpty();
         assertThat(new HandlerFailure(denied.initDetail(Refusals.TOKEN_SUPPLIER)).transientError())
+                .isPresent();
+    }
+
+    @Test
+    void an_expired_certificate_is_not_blamed_on_the_message() {
+        assertThat(new HandlerFailure(new TlsException("expired")).transientError())
                 .isPresent();
     }
 

@@ -131,7 +131,8 @@ record TlsFailure(String reason, Kind kind) {
             case CERTIFICATE ->
                 new TlsException(message).initDetail(ErrorDetail.of(ErrorDetail.Kind.MEMBER_CERTIFICATE, reason));
             case MEMBER, ENDED -> new TlsException(message);
-            case CLIENT -> new PermissionDeniedException(message, null);
+            case CLIENT ->
+                new PermissionDeniedException(message, null).initDetail(ErrorDetail.of(ErrorDetail.Kind.LOGIN, ""));
             case PASSING -> null;
         };
     }

@@ -2,6 +2,7 @@ package io.ratiskv.client.internal.connection.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.TlsException;
 import io.ratiskv.testing.tls.TestCertificates;
@@ -34,7 +35,9 @@ final class TlsFailureTest {
         Certificate good = USERS.user("ann").certificate();
 
         assertThat(refused.knowing(new Certificate[] {good}).toException(MEMBER))
-                .isInstanceOf(PermissionDeniedException.class)
+                .isInstanceOfSatisfying(
+                        PermissionDeniedException.class,
+                        denied -> assertThat(denied.detail().kind()).isEqualTo(ErrorDetail.Kind.LOGIN))
                 .hasMessageContaining("revoked, expired or not trusted there");
         assertThat(refused.knowing(null)).isEqualTo(refused);
     }
