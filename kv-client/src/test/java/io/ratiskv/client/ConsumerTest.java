@@ -240,11 +240,12 @@ class ConsumerTest extends QueueFixture {
                 ? Action.error(ErrorCode.UNAUTHENTICATED)
                 : Action.SERVE);
         queues.consume(Consume.from("jobs"), (message, tx) -> {}).close();
+        long atClose = removals("jobs");
         // These two share a new lease, so the repetitions of the second one's removal serve as a clock.
         queues.consume(Consume.from("audit"), (message, tx) -> {});
         queues.consume(Consume.from("audit"), (message, tx) -> {}).close();
-        await().until(() -> removals("audit") >= 6);
-        assertThat(removals("jobs")).isBetween(1L, 2L);
+        await().until(() -> removals("audit") >= atClose + 5);
+        assertThat(removals("jobs")).isBetween(1L, atClose + 1);
     }
 
     private long removals(String queue) {
