@@ -6,7 +6,7 @@
 
     <groupId>io.ratiskv</groupId>
     <artifactId>ratis-kv</artifactId>
-    <version>0.8.0-SNAPSHOT</version>
+    <version>0.9.0-SNAPSHOT</version>
     <packaging>pom</packaging>
     <name>ratis-kv</name>
     <description>A Raft-replicated, linearizable key-value store for data shared between services.</description>

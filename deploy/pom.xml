@@ -6,7 +6,7 @@
     <parent>
         <groupId>io.ratiskv</groupId>
         <artifactId>ratis-kv</artifactId>
-        <version>0.8.0-SNAPSHOT</version>
+        <version>0.9.0-SNAPSHOT</version>
     </parent>
     <artifactId>deploy</artifactId>
     <name>deploy</name>

@@ -5,7 +5,7 @@
 name: ratis-kv
 
 x-member: &member
-  image: ${KV_IMAGE:-ratis-kv:0.8.0-SNAPSHOT}
+  image: ${KV_IMAGE:-ratis-kv:0.9.0-SNAPSHOT}
   # A new volume belongs to root.
   user: "0:0"
   cap_drop: [ALL]

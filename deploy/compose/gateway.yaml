@@ -1,6 +1,6 @@
 # Adds a gateway for each member of compose.yaml, on ports 2379 to 2381 of this machine. See docs/operate/compose.md.
 x-gateway: &gateway
-  image: ${KV_IMAGE:-ratis-kv:0.8.0-SNAPSHOT}
+  image: ${KV_IMAGE:-ratis-kv:0.9.0-SNAPSHOT}
   entrypoint: [java, "@/app/gateway"]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]

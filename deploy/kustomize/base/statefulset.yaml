@@ -68,7 +68,7 @@ spec:
               app.kubernetes.io/name: ratis-kv
       containers:
         - name: kv
-          image: ratis-kv:0.8.0-SNAPSHOT
+          image: ratis-kv:0.9.0-SNAPSHOT
           imagePullPolicy: IfNotPresent
           env:
             - name: POD_NAME

@@ -31,7 +31,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: archiver
-          image: ratis-kv:0.8.0-SNAPSHOT
+          image: ratis-kv:0.9.0-SNAPSHOT
           imagePullPolicy: IfNotPresent
           command:
             - java

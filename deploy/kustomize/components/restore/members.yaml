@@ -7,7 +7,7 @@ spec:
     spec:
       initContainers:
         - name: restore
-          image: ratis-kv:0.8.0-SNAPSHOT
+          image: ratis-kv:0.9.0-SNAPSHOT
           imagePullPolicy: IfNotPresent
           # Does nothing if the member already has its data, so that the pod can be restarted.
           command:

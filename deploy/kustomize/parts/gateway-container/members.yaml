@@ -12,7 +12,7 @@ spec:
         # Kustomize moves the containers of a patch to the front, so this keeps the member first.
         - name: kv
         - name: gateway
-          image: ratis-kv:0.8.0-SNAPSHOT
+          image: ratis-kv:0.9.0-SNAPSHOT
           imagePullPolicy: IfNotPresent
           command:
             - java
