@@ -69,10 +69,6 @@
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
         <maven.compiler.release>25</maven.compiler.release>
-        <maven.compiler.testRelease>25</maven.compiler.testRelease>
-        <!-- For the libraries that services link. Programs of earlier releases must keep working, also on Java 17, and
-             with frameworks that cannot read newer class files. -->
-        <libraries.release>17</libraries.release>
 
         <!-- The publisher provides these; the profile "release" requires them. See deploy/release/README.md. -->
         <release.url/>

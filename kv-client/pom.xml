@@ -13,7 +13,6 @@
     <description>The Java client.</description>
     <properties>
         <maven.deploy.skip>false</maven.deploy.skip>
-        <maven.compiler.release>${libraries.release}</maven.compiler.release>
     </properties>
     <dependencies>
         <dependency><groupId>io.ratiskv</groupId><artifactId>kv-protocol</artifactId></dependency>

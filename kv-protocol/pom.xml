@@ -11,10 +11,6 @@
     <artifactId>kv-protocol</artifactId>
     <name>kv-protocol</name>
     <description>The wire contract: what crosses the network between client and server, and nothing else.</description>
-    <properties>
-        <!-- It is shaded into the client. -->
-        <maven.compiler.release>${libraries.release}</maven.compiler.release>
-    </properties>
     <dependencies>
         <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
         <!-- For the console, which members and kvctl have with Netty. -->

@@ -15,7 +15,6 @@
 
     <properties>
         <maven.deploy.skip>false</maven.deploy.skip>
-        <maven.compiler.release>${libraries.release}</maven.compiler.release>
     </properties>
     <dependencies>
         <dependency><groupId>io.ratiskv</groupId><artifactId>kv-client</artifactId></dependency>

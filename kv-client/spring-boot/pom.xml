@@ -15,7 +15,6 @@
 
     <properties>
         <maven.deploy.skip>false</maven.deploy.skip>
-        <maven.compiler.release>${libraries.release}</maven.compiler.release>
         <!-- Compiled against the older line. An application's own Boot chooses what it runs with: kv-client/applications tries both. -->
         <spring-boot.version>3.5.16</spring-boot.version>
         <spring-boot-4.version>4.2.1</spring-boot-4.version>

@@ -14,7 +14,6 @@
     <description>Transactional outbox and table sync for PostgreSQL, MySQL and MariaDB.</description>
     <properties>
         <maven.deploy.skip>false</maven.deploy.skip>
-        <maven.compiler.release>${libraries.release}</maven.compiler.release>
     </properties>
     <dependencies>
         <dependency><groupId>io.ratiskv</groupId><artifactId>kv-client</artifactId></dependency>

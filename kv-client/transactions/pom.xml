@@ -14,7 +14,6 @@
     <description>Transactions across services and their databases: two-phase commit, TCC and sagas.</description>
     <properties>
         <maven.deploy.skip>false</maven.deploy.skip>
-        <maven.compiler.release>${libraries.release}</maven.compiler.release>
         <!-- An ordinary application, for tests. -->
         <spring.version>7.1.1</spring.version>
         <hibernate.version>7.4.18.Final</hibernate.version>
