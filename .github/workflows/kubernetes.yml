@@ -11,7 +11,7 @@ permissions:
 env:
   IMAGE: ratis-kv:check
   # Release 0.7
-  PREVIOUS_RELEASE: b03119943e90c45d3a980ac537cc455f7bca0dd3
+  PREVIOUS_RELEASE: 5b9377a6870ad75b9589e9c8837f9129f36fe7de
 
 jobs:
   check:

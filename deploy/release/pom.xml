@@ -48,8 +48,6 @@
             <groupId>io.ratiskv</groupId><artifactId>ratis-kv-bom</artifactId><version>${project.version}</version><type>pom</type><scope>provided</scope>
             <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
-        <!-- check-behavior runs the tests of earlier releases. -->
-        <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>provided</scope></dependency>
         <!-- Manual pages: from kvctl's own declarations to AsciiDoc, and from there to man. -->
         <dependency><groupId>info.picocli</groupId><artifactId>picocli-codegen</artifactId><version>${picocli.version}</version><scope>provided</scope></dependency>
         <dependency><groupId>org.asciidoctor</groupId><artifactId>asciidoctorj</artifactId><version>3.1.0</version><scope>provided</scope></dependency>

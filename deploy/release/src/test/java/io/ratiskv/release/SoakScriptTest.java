@@ -24,8 +24,7 @@ class SoakScriptTest {
     void check_out() throws IOException {
         write(".ci/soak-tests", Files.readString(Path.of("../../.ci/soak-tests")));
         write(".ci/previous-release", "echo /previous");
-        write(".ci/soak-steps", "printf 'class m AIT\\nclass m BTest\\nbehavior cli\\n'");
-        write("deploy/release/check-behavior", "echo behavior \"$@\" >> calls");
+        write(".ci/soak-steps", "printf 'class m AIT\\nclass m BTest\\nshortened cli\\n'");
         write(".ci/prebuilt.sh", """
                 git() { [[ $1 == diff ]] || echo abc; }
                 install_jars() { :; }
@@ -47,7 +46,8 @@ class SoakScriptTest {
         assertThat(soak("--minutes 30")).contains("a new round", "1 passed, 0 failed, 2 not run");
 
         List<String> calls = Files.readAllLines(root.resolve("calls"));
-        assertThat(calls).hasSize(4).doesNotHaveDuplicates().contains("behavior all cli");
+        assertThat(calls).hasSize(4).doesNotHaveDuplicates();
+        assertThat(calls.get(2)).startsWith("cli ").contains("-Dintegration.tags=shortened & !soak");
         assertThat(calls.get(3)).contains("-Dit.test=AIT", "-Dold.build=/previous");
     }
 
@@ -85,19 +85,19 @@ class SoakScriptTest {
         assertThat(soak("--minutes 30")).contains("2 passed, 0 failed, 1 not run");
         assertThat(root.resolve(".ci/soak-results.tsv"))
                 .content()
-                .matches(begun + "class m BTest\tpassed\t\\d{4}\t\\d+\tabc\nbehavior cli\tnot run\n");
+                .matches(begun + "class m BTest\tpassed\t\\d{4}\t\\d+\tabc\nshortened cli\tnot run\n");
     }
 
     @Test
     void mutants_that_were_detected_run_again_only_with_another_digest() throws Exception {
-        write(".ci/soak-steps", "echo behavior cli; echo mutants m AIT 1");
+        write(".ci/soak-steps", "echo shortened cli; echo mutants m AIT 1");
         write("broken", "");
         soak("--minutes 30");
         Files.delete(root.resolve("broken"));
         assertThat(soak("--minutes 30")).contains("a new round", "mutants m AIT 1: passed");
         assertThat(soak("--minutes 30")).contains("a new round", "unchanged  mutants m AIT 1");
 
-        write(".ci/soak-steps", "echo behavior cli; echo mutants m AIT 2");
+        write(".ci/soak-steps", "echo shortened cli; echo mutants m AIT 2");
         assertThat(soak("--minutes 30")).contains("mutants m AIT 2: passed");
     }
 
@@ -130,7 +130,7 @@ class SoakScriptTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     void a_concurrent_call_is_rejected() throws Exception {
-        write("during-test", "bash .ci/soak-tests --only behavior 2> second || true");
+        write("during-test", "bash .ci/soak-tests --only shortened 2> second || true");
 
         assertThat(soak("--only AIT")).contains("1 passed, 0 failed");
         assertThat(root.resolve("second")).content().contains("already running");
