@@ -57,7 +57,6 @@
         <module>ratis-kv-server/gateway-tests</module>
         <module>jepsen-tests/peers</module>
         <module>jepsen-tests/system</module>
-        <module>kv-client/applications/boot3</module>
         <module>kv-client/applications/boot4</module>
         <module>kv-client/examples</module>
         <module>kv-client/examples/shop</module>
@@ -99,6 +98,13 @@
         <opentelemetry.version>1.69.1</opentelemetry.version>
         <jspecify.version>1.0.1</jspecify.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
+        <!-- The libraries are compiled against the versions that their tests run with. Framework is the one that Boot manages. -->
+        <spring-boot.version>4.2.1</spring-boot.version>
+        <spring-framework.version>7.1.1</spring-framework.version>
+        <spring-cloud.version>5.1.1</spring-cloud.version>
+        <mybatis.version>3.6.0</mybatis.version>
+        <!-- The newest version that has the Spring module. -->
+        <shedlock.version>7.12.0</shedlock.version>
 
         <!-- Test dependencies. -->
         <!-- true: tests keep their data on disk, even if there is enough free memory. -->

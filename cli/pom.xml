@@ -15,7 +15,6 @@
     <properties>
         <!-- Where bin/kvctl finds the jars, whether they were built with -Dquick or without. -->
         <kvctl.directory>${project.basedir}/target</kvctl.directory>
-        <spring-boot.version>3.5.16</spring-boot.version>
     </properties>
 
     <dependencies>

@@ -14,7 +14,6 @@
     <description>Two Spring services and a secured cluster under the procedures of the manual.</description>
 
     <properties>
-        <spring-boot.version>4.2.1</spring-boot.version>
         <!-- The versions that this Spring Boot manages; the parent's would override its BOM. -->
         <netty.version>4.2.22.Final</netty.version>
         <slf4j.version>2.0.20</slf4j.version>

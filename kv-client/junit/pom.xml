@@ -15,8 +15,6 @@
 
     <properties>
         <maven.deploy.skip>false</maven.deploy.skip>
-        <spring-boot.version>3.5.16</spring-boot.version>
-        <spring-framework.version>6.2.19</spring-framework.version>
         <members.jars>${project.build.outputDirectory}/META-INF/ratis-kv</members.jars>
     </properties>
 

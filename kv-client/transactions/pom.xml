@@ -15,7 +15,6 @@
     <properties>
         <maven.deploy.skip>false</maven.deploy.skip>
         <!-- An ordinary application, for tests. -->
-        <spring.version>7.1.1</spring.version>
         <hibernate.version>7.4.18.Final</hibernate.version>
     </properties>
     <dependencies>
@@ -24,7 +23,7 @@
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
         <dependency><groupId>jakarta.transaction</groupId><artifactId>jakarta.transaction-api</artifactId><version>2.0.1</version></dependency>
         <!-- Used if the application has it. -->
-        <dependency><groupId>org.springframework</groupId><artifactId>spring-tx</artifactId><version>${spring.version}</version><optional>true</optional></dependency>
+        <dependency><groupId>org.springframework</groupId><artifactId>spring-tx</artifactId><version>${spring-framework.version}</version><optional>true</optional></dependency>
 
         <!-- The real store, in the JVM of the tests. -->
         <dependency><groupId>io.ratiskv</groupId><artifactId>ratis-kv-server</artifactId><scope>test</scope></dependency>
@@ -36,8 +35,8 @@
         <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><version>${mariadb-driver.version}</version><scope>test</scope></dependency>
         <dependency><groupId>com.mysql</groupId><artifactId>mysql-connector-j</artifactId><version>${mysql-driver.version}</version><scope>test</scope></dependency>
         <!-- What its databases are used by. -->
-        <dependency><groupId>org.springframework</groupId><artifactId>spring-context</artifactId><version>${spring.version}</version><scope>test</scope></dependency>
-        <dependency><groupId>org.springframework</groupId><artifactId>spring-orm</artifactId><version>${spring.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>org.springframework</groupId><artifactId>spring-context</artifactId><version>${spring-framework.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>org.springframework</groupId><artifactId>spring-orm</artifactId><version>${spring-framework.version}</version><scope>test</scope></dependency>
         <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><version>${hibernate.version}</version><scope>test</scope></dependency>
         <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>${hikaricp.version}</version><scope>test</scope></dependency>
         <dependency><groupId>com.alibaba</groupId><artifactId>druid</artifactId><version>1.2.28</version><scope>test</scope></dependency>

@@ -44,7 +44,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.WebApplicationType;
@@ -71,7 +70,6 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Spring's cache in the store. A second manager or application stands for another instance. */
-@Tag("shortened")
 class CacheIT {
     /** Not shared, because each later restart of the member would read the large values again. */
     @RegisterExtension
@@ -547,7 +545,6 @@ class CacheIT {
     }
 
     @Test
-    @OnBothBoots
     void json_restores_records_generic_types_null_and_asynchronous_results_in_another_instance(KvClient db) {
         String[] json = {"--ratis-kv.cache.prefix=json/", "--ratis-kv.cache.format=json"};
         try (ConfigurableApplicationContext one = run(json);

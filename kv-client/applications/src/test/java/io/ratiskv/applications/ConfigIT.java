@@ -39,7 +39,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -65,7 +64,6 @@ import org.springframework.validation.annotation.Validated;
 import org.springframework.validation.beanvalidation.MethodValidationPostProcessor;
 
 /** Imported settings and their changes, with the Boot that this module is built with. */
-@Tag("shortened")
 class ConfigIT extends SharedCluster {
 
     private final String prefix = UUID.randomUUID() + "/";
@@ -279,7 +277,6 @@ class ConfigIT extends SharedCluster {
     }
 
     @Test
-    @OnBothBoots
     void a_live_update_rebinds_beans_including_deleted_keys_and_placeholders() {
         commit("host=a", "shop.url=http://${host}", "shop.id=${random.uuid}", "shop.workers=9", "shop.mail.sender=ann");
         commit("shop.hosts[0]=a", "shop.hosts[1]=b", "shop.partners.x=1", "shop.partners.y=2", "support.sender=bob");
@@ -354,7 +351,6 @@ class ConfigIT extends SharedCluster {
     }
 
     @Test
-    @OnBothBoots
     void a_bean_that_cannot_apply_a_change_keeps_its_values_and_is_reported_as_requiring_a_restart() {
         commit("limits.orders=1", "pool.maximum-pool-size=3", "pool.username=ann");
         start(List.of());
@@ -393,7 +389,6 @@ class ConfigIT extends SharedCluster {
     }
 
     @Test
-    @OnBothBoots
     void spring_clouds_refresh_neither_ends_the_updates_nor_bypasses_validation() {
         commit("greeting=one");
         start(List.of(Cloud.class));

@@ -1,18 +1,17 @@
 package io.ratiskv.applications;
 
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ApplicationContext;
 
-/** Reads health indicators, whose interface Boot 3 and Boot 4 have in different packages. */
+/** Reads health indicators as text: the status, and then the details. */
 final class Healths {
     private Healths() {}
 
     static String of(ApplicationContext application, String bean) {
-        Object indicator = application.getBean(bean);
-        try {
-            return String.valueOf(
-                    indicator.getClass().getInterfaces()[0].getMethod("health").invoke(indicator));
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("not a health indicator", e);
-        }
+        return of(application.getBean(bean));
+    }
+
+    static String of(Object indicator) {
+        return String.valueOf(((HealthIndicator) indicator).health());
     }
 }

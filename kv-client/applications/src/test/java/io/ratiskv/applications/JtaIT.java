@@ -99,7 +99,6 @@ import org.springframework.web.client.RestClient;
 @ParameterizedClass
 @MethodSource(Engine.SELECTED)
 @Tag("shortened")
-@OnBothBoots
 class JtaIT extends SharedCluster {
     private static final List<AutoCloseable> started = new ArrayList<>();
 

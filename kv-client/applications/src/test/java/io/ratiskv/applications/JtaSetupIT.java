@@ -41,7 +41,6 @@ import javax.sql.DataSource;
 import org.hibernate.engine.transaction.jta.platform.internal.NoJtaPlatform;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -85,7 +84,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.web.client.RestClient;
 
 /** What an application on the JTA manager needs, and which configurations are refused. */
-@Tag("shortened")
 class JtaSetupIT extends SharedCluster {
     private static final String DATABASES = "ratis-kv.transactions.databases.";
     private static final Map<String, String> WITHOUT_METADATA = Map.of(
@@ -311,7 +309,6 @@ class JtaSetupIT extends SharedCluster {
     }
 
     @Test
-    @OnBothBoots
     void a_persistence_unit_without_jta_settings_stores_its_entities() throws Exception {
         String url = Engine.POSTGRESQL.createDatabase(postgres, "garage");
         withUnit(url, Map.of("hibernate.hbm2ddl.auto", "create")).run(context -> {
@@ -360,7 +357,6 @@ class JtaSetupIT extends SharedCluster {
     }
 
     @Test
-    @OnBothBoots
     void a_persistence_unit_that_would_store_nothing_fails_the_startup() {
         Map<String, Object> properties = new HashMap<>(WITHOUT_METADATA);
         properties.put("hibernate.transaction.jta.platform", NoJtaPlatform.INSTANCE);
@@ -410,7 +406,6 @@ class JtaSetupIT extends SharedCluster {
     }
 
     @Test
-    @OnBothBoots
     void jms_listeners_keep_their_transacted_sessions() {
         application
                 .withUserConfiguration(Listeners.class)
@@ -425,7 +420,6 @@ class JtaSetupIT extends SharedCluster {
     }
 
     @Test
-    @OnBothBoots
     void a_routing_data_source_is_rejected_if_it_switches_databases_within_a_transaction() {
         application
                 .withUserConfiguration(Shards.class)
@@ -507,7 +501,6 @@ class JtaSetupIT extends SharedCluster {
     }
 
     @Test
-    @OnBothBoots
     void the_frameworks_have_every_name_that_a_safeguard_needs() {
         assertThat(FrameworkName.problems(
                         EnumSet.allOf(FrameworkName.Scope.class), getClass().getClassLoader()))
@@ -525,10 +518,9 @@ class JtaSetupIT extends SharedCluster {
         for (String settings : List.of("ratis-kv.defaults=0.5", "ratis-kv.transactions.strict-startup=false")) {
             Runnable start = () -> runner.withPropertyValues("ratis-kv.defaults=0.6", settings)
                     .run(context -> await().pollInSameThread()
-                            .untilAsserted(
-                                    () -> assertThat(StarterIT.healthOf(context.getBean("ratisKvHealthIndicator")))
-                                            .startsWith("UP")
-                                            .contains(problem)));
+                            .untilAsserted(() -> assertThat(Healths.of(context.getBean("ratisKvHealthIndicator")))
+                                    .startsWith("UP")
+                                    .contains(problem)));
             assertThat(Warnings.of(KvTransactional.class, start))
                     .singleElement()
                     .asString()

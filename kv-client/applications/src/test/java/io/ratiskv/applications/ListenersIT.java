@@ -59,7 +59,6 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /** Queue listeners on a real cluster, with the Boot that this module is built with. */
-@Tag("shortened")
 class ListenersIT extends SharedCluster {
 
     @Configuration(proxyBeanMethods = false)
@@ -473,14 +472,13 @@ class ListenersIT extends SharedCluster {
             try {
                 send(db, "hanging", "one");
 
-                await().untilAsserted(() ->
-                        assertThat(StarterIT.healthOf(indicator)).contains("DOWN", "Hanging.handle (hanging)"));
+                await().untilAsserted(
+                                () -> assertThat(Healths.of(indicator)).contains("DOWN", "Hanging.handle (hanging)"));
                 assertThat(stalled.value()).isOne();
             } finally {
                 application.getBean(Hanging.class).released.complete("");
             }
-            await().untilAsserted(
-                            () -> assertThat(StarterIT.healthOf(indicator)).startsWith("UP"));
+            await().untilAsserted(() -> assertThat(Healths.of(indicator)).startsWith("UP"));
             assertThat(stalled.value()).isZero();
         });
     }

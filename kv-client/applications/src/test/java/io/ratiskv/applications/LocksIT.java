@@ -29,7 +29,6 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -40,7 +39,6 @@ import org.springframework.context.annotation.Configuration;
 
 /** The locks of Spring Integration and of ShedLock. */
 @SuppressWarnings("LockNotBeforeTry") // unlocking is what these tests examine
-@Tag("shortened")
 class LocksIT extends SharedCluster {
 
     private final KvLockRegistry registry = new KvLockRegistry(cluster.client(), "locks/", BEYOND_TIMEOUT);

@@ -1,6 +1,5 @@
 package io.ratiskv.applications;
 
-import static io.ratiskv.applications.StarterIT.healthOf;
 import static io.ratiskv.client.Grant.Verb.MANAGE;
 import static io.ratiskv.client.Grant.Verb.READ;
 import static io.ratiskv.client.Grant.Verb.RECEIVE;
@@ -134,8 +133,8 @@ class MinimalGrantsIT {
                         assertThat(lock.tryLock()).isTrue();
                         lock.unlock();
                     }
-                    await().until(() ->
-                            healthOf(context.getBean("ratisKvHealthIndicator")).startsWith("UP"));
+                    await().until(() -> Healths.of(context.getBean("ratisKvHealthIndicator"))
+                            .startsWith("UP"));
                 });
 
         // The idle client of KvCluster has no login, so its background requests may be listed.
@@ -183,8 +182,8 @@ class MinimalGrantsIT {
         application("busy").run(context -> {
             Object health = context.getBean("ratisKvHealthIndicator");
             await().untilAsserted(() -> {
-                List<CompletableFuture<String>> checks = Stream.generate(() ->
-                                CompletableFuture.supplyAsync(() -> healthOf(health), task -> new Thread(task).start()))
+                List<CompletableFuture<String>> checks = Stream.generate(() -> CompletableFuture.supplyAsync(
+                                () -> Healths.of(health), task -> new Thread(task).start()))
                         .limit(20)
                         .toList();
                 assertThat(checks).allMatch(check -> check.join().startsWith("UP"));

@@ -19,16 +19,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Runs the examples of docs/develop/modeling.md with the mapper of this module's Boot. */
-@Tag("shortened")
 class ModelingIT extends SharedCluster {
     private final ApplicationContextRunner application = new ApplicationContextRunner()
-            .withConfiguration(AutoConfigurations.of(KvAutoConfiguration.class, TypedMessagesIT.jacksonOfThisBoot()))
+            .withConfiguration(AutoConfigurations.of(KvAutoConfiguration.class, JacksonAutoConfiguration.class))
             .withPropertyValues("ratis-kv.endpoints=" + String.join(",", cluster.endpoints()))
             .withPropertyValues("spring.jackson.deserialization.use-big-decimal-for-floats=true");
 

@@ -308,7 +308,6 @@ class OutboxIT extends SharedCluster {
     }
 
     @Test
-    @OnBothBoots
     void a_send_flushes_the_entity_manager_and_is_rejected_in_its_callbacks() throws Exception {
         use(Engine.POSTGRESQL);
         Articles articles = shop().getBean(Articles.class);
@@ -464,10 +463,8 @@ class OutboxIT extends SharedCluster {
                     PROPAGATION_REQUIRED,
                     () -> shop().getBean(KvOutbox.class).send(Message.toTopic("news"), new Renamed("7", "pears")));
 
-            assertThat(StarterIT.healthOf(shop().getBean("ratisKvHealthIndicator")))
-                    .startsWith("UNKNOWN");
-            assertThat(StarterIT.healthOf(shop().getBean("ratisKvSyncHealthIndicator")))
-                    .startsWith("UP {outage={state=");
+            assertThat(Healths.of(shop().getBean("ratisKvHealthIndicator"))).startsWith("UNKNOWN");
+            assertThat(Healths.of(shop().getBean("ratisKvSyncHealthIndicator"))).startsWith("UP {outage={state=");
             assertThat(shop().getBean(MeterRegistry.class)
                             .find("ratis.kv.sync.waiting")
                             .tag("name", "outage")
@@ -486,14 +483,13 @@ class OutboxIT extends SharedCluster {
     }
 
     @Test
-    @OnBothBoots
     void held_rows_appear_in_the_health_details_and_leave_the_status_up() throws Exception {
         use(Engine.POSTGRESQL);
 
         commit(JDBC, PROPAGATION_REQUIRED, () -> shop().getBean(KvOutbox.class).send("not-declared", "held"));
 
         try {
-            await().untilAsserted(() -> assertThat(StarterIT.healthOf(shop().getBean("ratisKvSyncHealthIndicator")))
+            await().untilAsserted(() -> assertThat(Healths.of(shop().getBean("ratisKvSyncHealthIndicator")))
                     .startsWith("UP")
                     .contains("HOLDING", "not-declared"));
         } finally {

@@ -274,7 +274,6 @@ class SetsIT extends SharedCluster {
                 List.of(Billing.class),
                 "--spring.datasource.url=" + target,
                 "--spring.autoconfigure.exclude="
-                        + "org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration,"
                         + "org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration",
                 "--spring.data.jpa.repositories.enabled=false",
                 "--management.endpoint.health.show-details=always",

@@ -28,7 +28,7 @@ class SpringTestIT {
     @EnableAutoConfiguration
     static class Shop {}
 
-    /** Run as Spring's extension does, which needs JUnit 5 with Boot 3 and JUnit 6 with Boot 4. */
+    /** Run as Spring's extension does, which needs JUnit 6. */
     @SpringBootTest(classes = Shop.class, args = Arguments.NO_DATABASE, properties = "ratis-kv.endpoints=127.0.0.1:1")
     @DirtiesContext
     static class OfTheShop {

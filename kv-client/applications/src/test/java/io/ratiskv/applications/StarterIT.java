@@ -19,7 +19,6 @@ import io.ratiskv.spring.KvSetupException;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -43,7 +42,6 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** What the starter gives an application, with the Boot that this module is built with. */
-@Tag("shortened")
 class StarterIT extends SharedCluster {
     @Configuration
     @EnableAutoConfiguration
@@ -116,13 +114,12 @@ class StarterIT extends SharedCluster {
 
     @Test
     @Tag("smoke")
-    @OnBothBoots
     void an_application_has_client_health_listeners_cache_locks_and_metrics(KvClient test) throws Exception {
         test.queues().define(QueueSpec.of("orders"));
         try (ConfigurableApplicationContext shop = run(endpoints())) {
             Shop seen = shop.getBean(Shop.class);
-            await().untilAsserted(() ->
-                    assertThat(healthOf(shop.getBean("ratisKvHealthIndicator"))).startsWith("UP"));
+            await().untilAsserted(() -> assertThat(Healths.of(shop.getBean("ratisKvHealthIndicator")))
+                    .startsWith("UP"));
 
             test.queues().send(Message.to("orders").body("apples"));
             await().untilAsserted(() -> assertThat(seen.shipped).containsExactly("apples"));
@@ -239,7 +236,7 @@ class StarterIT extends SharedCluster {
             assertThat(shop.getBeansOfType(KvClient.class)).containsOnlyKeys("kvClient", "archive");
             assertThat(shop.getBeanProvider(KvClient.class).getObject()).isSameAs(shop.getBean("kvClient"));
 
-            await().untilAsserted(() -> assertThat(healthOf(shop.getBean("ratisKvHealthIndicator")))
+            await().untilAsserted(() -> assertThat(Healths.of(shop.getBean("ratisKvHealthIndicator")))
                     .contains("DOWN", "archive")
                     .doesNotContain("kvClient"));
         }
@@ -296,25 +293,14 @@ class StarterIT extends SharedCluster {
         try (ConfigurableApplicationContext shop =
                 run(endpoints(), "--ratis-kv.deadline=1s", "--spring.config.import=optional:ratis-kv:config/")) {
             Object health = shop.getBean("ratisKvHealthIndicator");
-            assertThat(healthOf(health)).contains("DOWN");
+            assertThat(Healths.of(health)).contains("DOWN");
 
             cluster.restart("n1");
-            await().untilAsserted(() -> assertThat(healthOf(health)).contains("UP"));
+            await().untilAsserted(() -> assertThat(Healths.of(health)).contains("UP"));
             test.queues().send(Message.to("orders").body("pears"));
 
             await().untilAsserted(
                             () -> assertThat(shop.getBean(Shop.class).shipped).contains("pears"));
-        }
-    }
-
-    /** Boot 3 and Boot 4 have their health classes in different packages. */
-    static String healthOf(Object indicator) {
-        try {
-            Method health = indicator.getClass().getMethod("health");
-            health.setAccessible(true); // The indicator may be a lambda.
-            return health.invoke(indicator).toString();
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("not a health indicator of Boot 3 or 4", e);
         }
     }
 

@@ -34,9 +34,9 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
@@ -44,10 +44,8 @@ import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
-import org.springframework.util.ClassUtils;
 
 /** Typed messages and declared queues, with the mapper that this module's Boot configures: Jackson 2 or 3. */
-@Tag("shortened")
 class TypedMessagesIT extends SharedCluster {
     private static final Order APPLES = new Order("apples", Instant.parse("2030-01-02T03:04:05Z"));
     private static final String APPLES_JSON = "{\"item_name\":\"apples\",\"placed_at\":\"2030-01-02T03:04:05Z\"}";
@@ -56,7 +54,7 @@ class TypedMessagesIT extends SharedCluster {
             .withConfiguration(AutoConfigurations.of(KvAutoConfiguration.class))
             .withPropertyValues("ratis-kv.endpoints=" + String.join(",", cluster.endpoints()));
     private final ApplicationContextRunner application = withoutMapper
-            .withConfiguration(AutoConfigurations.of(jacksonOfThisBoot()))
+            .withConfiguration(AutoConfigurations.of(JacksonAutoConfiguration.class))
             .withPropertyValues("spring.jackson.property-naming-strategy=SNAKE_CASE");
 
     record Order(String itemName, Instant placedAt) {}
@@ -86,7 +84,6 @@ class TypedMessagesIT extends SharedCluster {
     }
 
     @Test
-    @OnBothBoots
     void objects_are_serialized_with_the_applications_mapper_and_a_type_header_is_ignored(KvClient db) {
         application.withBean(Shipping.class).run(context -> {
             KvTemplate kv = context.getBean(KvTemplate.class);
@@ -111,7 +108,6 @@ class TypedMessagesIT extends SharedCluster {
     }
 
     @Test
-    @OnBothBoots
     void undecodable_bodies_are_dead_lettered_immediately_with_the_reason_and_the_rest_of_their_batch_is_processed(
             KvClient db) {
         db.queues().define(QueueSpec.of("batches").failuresMax(1_000));
@@ -156,7 +152,6 @@ class TypedMessagesIT extends SharedCluster {
     }
 
     @Test
-    @OnBothBoots
     void the_type_comes_from_the_subclass_of_a_generic_listener_behind_a_proxy() {
         application.withUserConfiguration(Proxies.class, Payments.class).run(context -> {
             KvTemplate kv = context.getBean(KvTemplate.class);
@@ -508,12 +503,6 @@ class TypedMessagesIT extends SharedCluster {
                 .singleElement()
                 .asString()
                 .contains(problem));
-    }
-
-    static Class<?> jacksonOfThisBoot() {
-        String boot4 = "org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration";
-        String boot3 = "org.springframework.boot.autoconfigure.jackson.JacksonAutoConfiguration";
-        return ClassUtils.resolveClassName(ClassUtils.isPresent(boot4, null) ? boot4 : boot3, null);
     }
 
     private static QueueSpec spec(KvClient db, String queue) {

@@ -7,7 +7,7 @@ import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
-/** Collects log output. Boot 4's own extension for this needs JUnit 6. */
+/** Collects log output. Boot's own extension for this needs JUnit 6. */
 final class Warnings {
     private Warnings() {}
 

@@ -29,11 +29,7 @@ import org.springframework.util.function.SingletonSupplier;
  * <p>If the application defines its own {@code KvClient}, {@link KvJson}, {@code KvTemplate}, {@code CacheManager} or a
  * bean named {@code ratisKvHealthIndicator}, the starter uses that bean and does not create one.
  */
-@AutoConfiguration(
-        beforeName = {
-            "org.springframework.boot.autoconfigure.cache.CacheAutoConfiguration",
-            "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration"
-        })
+@AutoConfiguration(beforeName = "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration")
 @EnableConfigurationProperties(KvProperties.class)
 @Import({
     HealthConfiguration.class,

@@ -1,5 +1,5 @@
 /**
- * The starter for Spring Boot 3 and 4. This package contains the types that applications use, and the
+ * The starter for Spring Boot 4. This package contains the types that applications use, and the
  * auto-configurations. Start with {@link io.ratiskv.spring.KvAutoConfiguration}.
  *
  * <p>The implementation is in the packages below {@code io.ratiskv.spring.internal}, which are not API. They use the

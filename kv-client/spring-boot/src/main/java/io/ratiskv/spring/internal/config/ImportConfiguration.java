@@ -6,6 +6,8 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
@@ -74,31 +76,14 @@ public class ImportConfiguration {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = "org.springframework.boot.actuate.health.AbstractHealthIndicator")
+    @ConditionalOnClass(HealthIndicator.class)
     @ConditionalOnExpression(HEALTH)
     @Conditional(HasImports.class)
-    static class HealthOfBoot3 {
+    static class HealthReport {
         @Bean
         @ConditionalOnMissingBean(name = "ratisKvConfigHealthIndicator")
-        org.springframework.boot.actuate.health.HealthIndicator ratisKvConfigHealthIndicator(ImportedSettings config) {
-            return () -> org.springframework.boot.actuate.health.Health.up()
-                    .withDetails(config.details())
-                    .build();
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = "org.springframework.boot.health.contributor.AbstractHealthIndicator")
-    @ConditionalOnExpression(HEALTH)
-    @Conditional(HasImports.class)
-    static class HealthOfBoot4 {
-        @Bean
-        @ConditionalOnMissingBean(name = "ratisKvConfigHealthIndicator")
-        org.springframework.boot.health.contributor.HealthIndicator ratisKvConfigHealthIndicator(
-                ImportedSettings config) {
-            return () -> org.springframework.boot.health.contributor.Health.up()
-                    .withDetails(config.details())
-                    .build();
+        HealthIndicator ratisKvConfigHealthIndicator(ImportedSettings config) {
+            return () -> Health.up().withDetails(config.details()).build();
         }
     }
 }

@@ -12,6 +12,8 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.cloud.client.ConditionalOnReactiveDiscoveryEnabled;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
@@ -139,33 +141,14 @@ public class DiscoveryConfiguration {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = "org.springframework.boot.actuate.health.AbstractHealthIndicator")
+    @ConditionalOnClass(HealthIndicator.class)
     @ConditionalOnExpression(HEALTH)
-    static class HealthOfBoot3 {
+    static class HealthReport {
         @Bean
-        org.springframework.boot.actuate.health.HealthIndicator ratisKvDiscoveryHealthIndicator(
-                ServiceDirectory directory, Registrar registrar) {
+        HealthIndicator ratisKvDiscoveryHealthIndicator(ServiceDirectory directory, Registrar registrar) {
             return () -> {
                 Map<String, Object> details = details(directory, registrar);
-                return org.springframework.boot.actuate.health.Health.status(status(details))
-                        .withDetails(details)
-                        .build();
-            };
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = "org.springframework.boot.health.contributor.AbstractHealthIndicator")
-    @ConditionalOnExpression(HEALTH)
-    static class HealthOfBoot4 {
-        @Bean
-        org.springframework.boot.health.contributor.HealthIndicator ratisKvDiscoveryHealthIndicator(
-                ServiceDirectory directory, Registrar registrar) {
-            return () -> {
-                Map<String, Object> details = details(directory, registrar);
-                return org.springframework.boot.health.contributor.Health.status(status(details))
-                        .withDetails(details)
-                        .build();
+                return Health.status(status(details)).withDetails(details).build();
             };
         }
     }

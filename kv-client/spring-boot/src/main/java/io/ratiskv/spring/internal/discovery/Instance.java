@@ -23,15 +23,19 @@ final class Instance {
 
     private Instance() {}
 
-    static String payloadOf(ServiceInstance instance) {
+    static String addressOf(ServiceInstance instance) {
         String host = instance.getHost();
+        return (instance.isSecure() ? "https://" : "http://") + (host.matches("[^\\[].*:.*") ? "[" + host + "]" : host)
+                + ":" + instance.getPort();
+    }
+
+    static String payloadOf(ServiceInstance instance) {
         String query = new TreeMap<>(instance.getMetadata() == null ? Map.<String, String>of() : instance.getMetadata())
                 .entrySet().stream()
                         .map(entry -> URLEncoder.encode(entry.getKey(), UTF_8) + "="
                                 + URLEncoder.encode(entry.getValue(), UTF_8))
                         .collect(joining("&"));
-        return (instance.isSecure() ? "https://" : "http://") + (host.matches("[^\\[].*:.*") ? "[" + host + "]" : host)
-                + ":" + instance.getPort() + (query.isEmpty() ? "" : "?" + query);
+        return addressOf(instance) + (query.isEmpty() ? "" : "?" + query);
     }
 
     /** Returns empty if the payload is not an address with a scheme or a port. */

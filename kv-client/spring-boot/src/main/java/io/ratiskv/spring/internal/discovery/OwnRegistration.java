@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
@@ -63,7 +62,7 @@ final class OwnRegistration implements Registration {
 
     @Override
     public URI getUri() {
-        return DefaultServiceInstance.getUri(this);
+        return URI.create(Instance.addressOf(this));
     }
 
     /** The application may change the map until the instance registers. */

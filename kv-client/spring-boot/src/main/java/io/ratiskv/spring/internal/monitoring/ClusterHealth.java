@@ -7,14 +7,14 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.boot.health.contributor.AbstractHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.Status;
 
 /** Checks whether every cluster responds and no listener is stalled. */
-final class ClusterHealth {
+final class ClusterHealth extends AbstractHealthIndicator {
     /** Below one second, the default timeout of a Kubernetes probe, which must succeed without the cluster. */
     private static final Duration OPTIONAL_TIMEOUT = Duration.ofMillis(500);
-
-    /** @param status the code of a health status in Boot 3 and 4 */
-    record Result(String status, Map<String, String> problems) {}
 
     private final ListableBeanFactory beans;
     private final KvListeners listeners;
@@ -22,22 +22,24 @@ final class ClusterHealth {
 
     /** @param isRequired if false, an outage is UNKNOWN, which does not affect the application's overall status */
     ClusterHealth(ListableBeanFactory beans, KvListeners listeners, boolean isRequired) {
+        super("The health check of the cluster failed");
         this.beans = beans;
         this.listeners = listeners;
         this.isRequired = isRequired;
     }
 
-    Result check() {
+    @Override
+    protected void doHealthCheck(Health.Builder health) {
         Map<String, String> problems = new TreeMap<>(
                 Reachability.problems(beans, isRequired ? Reachability.ELECTION_TIMEOUT : OPTIONAL_TIMEOUT));
         // An outage also stalls the listeners.
         boolean isTolerated = !isRequired && !problems.isEmpty();
         problems.putAll(listeners.problems());
-        String status = problems.isEmpty() ? "UP" : isTolerated ? "UNKNOWN" : "DOWN";
+        health.status(problems.isEmpty() ? Status.UP : isTolerated ? Status.UNKNOWN : Status.DOWN);
         // These leave the status alone, because all instances have them, and a restart does not help.
         beans.getBeanProvider(StartupProblems.class).stream()
                 .flatMap(startup -> startup.reported().stream())
                 .forEach(problem -> problems.merge("transactions", problem, (first, next) -> first + " " + next));
-        return new Result(status, problems);
+        health.withDetails(problems);
     }
 }

@@ -25,7 +25,7 @@ import org.springframework.context.annotation.Configuration;
 public class MetricsConfiguration {
     /** Also records timers in an application that has a meter registry but no observation registry. */
     @Bean
-    @SuppressWarnings("deprecation") // Micrometer before 1.18, as in Boot 3, has only the handler's constructor
+    @SuppressWarnings("deprecation") // Micrometer before 1.18, as in Boot 4.1, has only the handler's constructor
     KvClientCustomizer kvObservations(
             ObjectProvider<ObservationRegistry> observations, ObjectProvider<MeterRegistry> meters) {
         ObservationRegistry registry = observations.getIfAvailable(() -> {

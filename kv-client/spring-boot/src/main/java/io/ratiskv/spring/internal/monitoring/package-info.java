@@ -2,7 +2,7 @@
  * Reports the state of clients and listeners to Spring Boot's health endpoint and to Micrometer. Not API. Start with
  * {@link HealthConfiguration} and {@link MetricsConfiguration}.
  *
- * <p>Invariant: Micrometer and the health APIs of Boot 3 and 4 are optional, so their classes are loaded only behind a
+ * <p>Invariant: Micrometer and Boot's health API are optional, so their classes are loaded only behind a
  * condition on them.
  *
  * <p>Not here: the metrics and health indicators of caches, imported settings and table sync.

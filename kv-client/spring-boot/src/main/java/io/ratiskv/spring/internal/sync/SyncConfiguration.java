@@ -28,6 +28,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
@@ -203,30 +205,14 @@ public class SyncConfiguration {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(value = TableSync.class, name = "org.springframework.boot.actuate.health.HealthIndicator")
+    @ConditionalOnClass({TableSync.class, HealthIndicator.class})
     @ConditionalOnExpression(HEALTH)
     @Conditional(HasOutboxOrJobs.class)
-    static class HealthOfBoot3 {
+    static class HealthReport {
         @Bean
         @ConditionalOnMissingBean(name = "ratisKvSyncHealthIndicator")
-        org.springframework.boot.actuate.health.HealthIndicator ratisKvSyncHealthIndicator(StartedJobs jobs) {
-            return () -> org.springframework.boot.actuate.health.Health.up()
-                    .withDetails(jobs.details())
-                    .build();
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(value = TableSync.class, name = "org.springframework.boot.health.contributor.HealthIndicator")
-    @ConditionalOnExpression(HEALTH)
-    @Conditional(HasOutboxOrJobs.class)
-    static class HealthOfBoot4 {
-        @Bean
-        @ConditionalOnMissingBean(name = "ratisKvSyncHealthIndicator")
-        org.springframework.boot.health.contributor.HealthIndicator ratisKvSyncHealthIndicator(StartedJobs jobs) {
-            return () -> org.springframework.boot.health.contributor.Health.up()
-                    .withDetails(jobs.details())
-                    .build();
+        HealthIndicator ratisKvSyncHealthIndicator(StartedJobs jobs) {
+            return () -> Health.up().withDetails(jobs.details()).build();
         }
     }
 }

@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.web.context.reactive.ReactiveWebApplicationContext;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ClassUtils;
@@ -38,12 +39,6 @@ final class WaitingChecks implements BeanPostProcessor {
                 SyncConfiguration.properties(context.getEnvironment())
                         .followSets()
                         .keySet(),
-                isReactive());
-    }
-
-    /** The type is in different packages in Boot 3 and 4. */
-    private boolean isReactive() {
-        return ClassUtils.getAllInterfacesAsSet(context).stream()
-                .anyMatch(type -> type.getSimpleName().endsWith("ReactiveWebApplicationContext"));
+                context instanceof ReactiveWebApplicationContext);
     }
 }

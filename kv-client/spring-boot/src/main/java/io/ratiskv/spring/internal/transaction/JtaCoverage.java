@@ -41,11 +41,7 @@ final class JtaCoverage implements BeanPostProcessor, SmartInitializingSingleton
     private static final Logger LOG = LoggerFactory.getLogger(KvTransactional.class);
     private static final String FACTORY = FrameworkName.UNIT_SOURCE.type();
     private static final String PLATFORM = "hibernate.transaction.jta.platform";
-
-    /** Those of Spring Boot 3 and 4. */
-    private static final List<String> PLATFORMS = List.of(
-            "org.springframework.boot.orm.jpa.hibernate.SpringJtaPlatform",
-            "org.springframework.boot.hibernate.SpringJtaPlatform");
+    private static final String BOOT_PLATFORM = "org.springframework.boot.hibernate.SpringJtaPlatform";
 
     private final ConfigurableListableBeanFactory beans;
     private final List<Class<?>> factoryBeans;
@@ -113,8 +109,7 @@ final class JtaCoverage implements BeanPostProcessor, SmartInitializingSingleton
                 unit.setPropertyValue("jtaDataSource", unit.getPropertyValue("dataSource"));
             }
             Map<String, Object> properties = new HashMap<>(Map.of(TRACK_BY_THREAD, "false"));
-            PLATFORMS.stream()
-                    .flatMap(platform -> type(beans, platform))
+            type(beans, BOOT_PLATFORM)
                     .map(BeanUtils::getResolvableConstructor)
                     .forEach(platform -> properties.put(PLATFORM, BeanUtils.instantiateClass(platform, manager())));
             FrameworkName.UNIT_PROPERTIES

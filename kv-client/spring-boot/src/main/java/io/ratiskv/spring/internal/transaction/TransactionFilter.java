@@ -98,7 +98,7 @@ final class TransactionFilter extends OncePerRequestFilter {
         buffered.copyBodyToResponse();
     }
 
-    /** The exception that an exception handler has turned into a response, as Spring MVC and Boot 3 and 4 record it. */
+    /** The exception that an exception handler has turned into a response, as Spring MVC and Spring Boot record it. */
     private static Optional<Object> handledException(HttpServletRequest request) {
         return Collections.list(request.getAttributeNames()).stream()
                 .filter(name ->
