@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.ratiskv.client.AsyncKvClient;
+import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Codec;
 import io.ratiskv.client.Delete;
 import io.ratiskv.client.KeyValue;
@@ -23,9 +23,10 @@ import io.ratiskv.spring.KvJson;
 import io.ratiskv.spring.KvProperties;
 import io.ratiskv.transactions.Transactions;
 import java.io.Serializable;
-import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,10 +37,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -49,12 +48,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.support.NoOpCacheManager;
-import org.springframework.cache.support.NullValue;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -77,6 +77,9 @@ class CacheIT {
 
     private static final Codec<Object> SERIALIZED =
             Codec.of(new SerializingConverter()::convert, new DeserializingConverter()::convert);
+
+    /** What precedes the payload of an entry. */
+    private static final int HEADER_BYTES = 11;
 
     private static final List<KvCacheManager> managers = new ArrayList<>();
     private static ConfigurableApplicationContext application;
@@ -206,20 +209,17 @@ class CacheIT {
                 .run(Stream.concat(common, Stream.of(more)).toArray(String[]::new));
     }
 
-    private static KvCacheManager instance(Duration timeout, boolean legacyKeys, Codec<Object> codec) {
-        return instance(cluster.client(), timeout, legacyKeys, codec);
-    }
-
-    private static KvCacheManager instance(KvClient client, Duration timeout, boolean legacyKeys, Codec<Object> codec) {
-        KvProperties.Cache properties = new KvProperties.Cache(
-                "shared/", Duration.ofHours(1), Map.of(), timeout, KvProperties.Cache.Format.JAVA, legacyKeys, null);
-        KvCacheManager manager = new KvCacheManager(client, properties, codec);
+    private static KvCacheManager instance(Duration timeout, Codec<Object> codec) {
+        KvProperties.Cache properties = new Binder(new MapConfigurationPropertySource(
+                        Map.of("cache.prefix", "shared/", "cache.timeout", timeout.toString())))
+                .bindOrCreate("cache", KvProperties.Cache.class);
+        KvCacheManager manager = new KvCacheManager(cluster.client(), properties, codec);
         managers.add(manager);
         return manager;
     }
 
     private static Cache shared(String name) {
-        return instance(TIMEOUT, true, SERIALIZED).getCache(name);
+        return instance(TIMEOUT, SERIALIZED).getCache(name);
     }
 
     private static Cache cache(String name) {
@@ -269,10 +269,10 @@ class CacheIT {
     void a_cache_that_exceeds_the_limits_of_one_delete_is_stored_and_cleared(KvClient db) throws Exception {
         Cache many = cache("many");
         Cache large = cache("large");
-        inParallel(5_500, key -> Executors.callable(() -> many.put(key, "value")));
+        inParallel(10_500, key -> Executors.callable(() -> many.put(key, "value")));
         IntStream.range(0, 70).forEach(key -> large.put(key, new byte[1_000_000]));
 
-        assertThat(count("cache.puts", "many")).isEqualTo(5_500);
+        assertThat(count("cache.puts", "many")).isEqualTo(10_500);
         assertThat(count("cache.puts", "large")).isEqualTo(70);
         assertThat(many.invalidate()).isTrue();
         large.clear();
@@ -291,14 +291,29 @@ class CacheIT {
         assertThat(Stream.of("day", "month", "forever"))
                 .allSatisfy(
                         name -> assertThat(cache(name).get("key", String.class)).isEqualTo(name));
-        assertThat(db.get("cache/forever/key").orElseThrow().expiresAt()).isEmpty();
-        assertThat(db.range(Range.prefix("cache/month/")).entries())
-                .hasSize(2)
-                .allMatch(entry -> entry.lease() == 0 && entry.expiresAt().isPresent());
+        assertThat(onlyKey(db, "cache/forever/").expiresAt()).isEmpty();
+        assertThat(onlyKey(db, "cache/month/").expiresAt()).isPresent();
     }
 
     @Test
-    void an_entry_on_a_lease_of_release_0_4_is_read_and_then_replaced_by_an_expiring_one(KvClient db) {
+    void an_entry_is_one_key_that_does_not_reveal_the_cache_key(KvClient db) {
+        cache("tokens").put("secret-token", "alice");
+
+        assertThat(latin1(onlyKey(db, "cache/tokens/").key())).doesNotContain("secret");
+    }
+
+    private static KeyValue onlyKey(KvClient db, String prefix) {
+        List<KeyValue> keys = db.range(Range.prefix(prefix)).entries();
+        assertThat(keys).hasSize(1);
+        return keys.getFirst();
+    }
+
+    private static String latin1(Bytes bytes) {
+        return new String(bytes.toArray(), ISO_8859_1);
+    }
+
+    @Test
+    void an_entry_on_a_lease_is_read_and_then_replaced_by_an_expiring_one(KvClient db) {
         Cache cache = shared("leased");
         cache.put("key", "1");
         long lease = db.leases().grantOnce(Duration.ofHours(1));
@@ -322,8 +337,7 @@ class CacheIT {
         assertThat(catalogue.price("apples")).isEqualTo(new Price(3));
         rewrite(db, "cache/prices/", "cents", "euros");
         assertThat(catalogue.price("apples")).isEqualTo(new Price(3));
-        String price =
-                new String(db.get("cache/prices/apples").orElseThrow().value().toArray(), ISO_8859_1);
+        String price = latin1(onlyKey(db, "cache/prices/").value()).substring(HEADER_BYTES);
         rewrite(db, "cache/prices/", price, new String(new SerializingConverter().convert("3"), ISO_8859_1));
         assertThat(catalogue.price("apples")).isEqualTo(new Price(3));
         assertThat(catalogue.price("apples")).isEqualTo(new Price(3));
@@ -333,11 +347,10 @@ class CacheIT {
         assertThat(count("cache.gets", "prices", "result", "hit")).isEqualTo(1);
     }
 
-    /** In one revision, as another release would have written the entries. */
     private static void rewrite(KvClient db, String prefix, String from, String to) {
         Txn txn = Txn.of();
         for (KeyValue entry : db.range(Range.prefix(prefix)).entries()) {
-            String value = new String(entry.value().toArray(), ISO_8859_1);
+            String value = latin1(entry.value());
             txn = txn.then(Put.of(entry.key().toArray(), value.replace(from, to).getBytes(ISO_8859_1)));
         }
         db.txn(txn);
@@ -374,7 +387,7 @@ class CacheIT {
         Cache otherCleared = shared("outage-cleared");
         Stream.of("evicted", "updated", "untouched").forEach(key -> other.put(key, "old"));
         otherCleared.put("key", "old");
-        KvCacheManager manager = instance(Duration.ofSeconds(1), true, SERIALIZED);
+        KvCacheManager manager = instance(Duration.ofSeconds(1), SERIALIZED);
         Cache cache = manager.getCache("outage");
 
         cluster.pause("n1");
@@ -448,39 +461,6 @@ class CacheIT {
 
         assertThat(loaded).containsOnly(1);
         assertThat(won).containsOnlyOnce(true);
-    }
-
-    @Test
-    void put_if_absent_does_not_replace_a_value_that_is_written_between_the_reads_of_its_lookup() {
-        Cache other = shared("torn");
-        AtomicBoolean written = new AtomicBoolean();
-        KvClient client = afterEachRead(KvClient.class, cluster.client(), () -> {
-            if (!written.getAndSet(true)) {
-                other.put("claimed", "first");
-            }
-        });
-
-        Cache.ValueWrapper present =
-                instance(client, TIMEOUT, true, SERIALIZED).getCache("torn").putIfAbsent("claimed", "second");
-
-        assertThat(present).extracting(Cache.ValueWrapper::get).isEqualTo("first");
-        assertThat(other.get("claimed", String.class)).isEqualTo("first");
-    }
-
-    /** Wraps a client so that an asynchronous read completes, and the action runs, before the call returns. */
-    private static <T> T afterEachRead(Class<T> type, T target, Runnable action) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) -> {
-            Object result = method.invoke(target, args);
-            if (result instanceof AsyncKvClient view) {
-                return afterEachRead(AsyncKvClient.class, view, action);
-            }
-            if (result instanceof CompletableFuture<?> read
-                    && List.of("get", "range").contains(method.getName())) {
-                read.join();
-                action.run();
-            }
-            return result;
-        }));
     }
 
     private static <T> List<T> inParallel(int count, IntFunction<Callable<T>> task) throws Exception {
@@ -580,7 +560,7 @@ class CacheIT {
 
     @Test
     void a_json_codec_without_types_keeps_null_and_never_returns_a_map_for_a_record() {
-        Cache cache = instance(TIMEOUT, true, application.getBean(KvJson.class).codec(Object.class))
+        Cache cache = instance(TIMEOUT, application.getBean(KvJson.class).codec(Object.class))
                 .getCache("codec");
 
         cache.put("null", null);
@@ -592,69 +572,84 @@ class CacheIT {
         assertThat(cache.get("record")).isNull();
     }
 
-    /** The requests of release 0.2: the key's text and a serialized value. */
-    private record PreviousRelease(KvClient db, String prefix) {
-        Optional<Object> get(Object key) {
-            return db.get(prefix + key)
-                    .map(entry -> SERIALIZED.decode(entry.value().toArray()));
+    /** The requests of release 0.8 with its default settings, for the key 7 of the cache {@code upgrade}. */
+    private record PreviousRelease(KvClient db) {
+        private static final byte[] ENTRY =
+                "cache/upgrade/\u00ff8xoUOjP8KRB4gj5xiyzy3lIWfSme3g7ZvAE91UVor88".getBytes(ISO_8859_1);
+        private static final byte[] MARKER = "cache/\u00ffevicted/640".getBytes(ISO_8859_1);
+        private static final String LEGACY_KEY = "cache/upgrade/7";
+        private static final byte PAYLOAD_AT_LEGACY_KEY = 2;
+
+        Optional<Object> get() {
+            return db.get(ENTRY).flatMap(this::payloadOf).map(SERIALIZED::decode);
         }
 
-        void put(Object key, Object value) {
-            db.put(prefix + key, SERIALIZED.encode(value));
+        private Optional<byte[]> payloadOf(KeyValue entry) {
+            byte[] value = entry.value().toArray();
+            return (value[2] & PAYLOAD_AT_LEGACY_KEY) == 0
+                    ? Optional.of(Arrays.copyOfRange(value, HEADER_BYTES, value.length))
+                    : db.get(LEGACY_KEY)
+                            .filter(legacy -> legacy.modRevision() == entry.modRevision())
+                            .map(legacy -> legacy.value().toArray());
         }
 
-        void evict(Object key) {
-            db.delete(prefix + key);
+        void put(String value) {
+            ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES)
+                    .put(new byte[] {1, 'S', PAYLOAD_AT_LEGACY_KEY})
+                    .putLong(System.currentTimeMillis());
+            db.txn(Txn.of(
+                    Put.of(ENTRY, header.array()),
+                    Put.of(LEGACY_KEY, SERIALIZED.encode(value)),
+                    Put.of(MARKER, new byte[0])));
+        }
+
+        void evict() {
+            db.txn(Txn.of(Delete.key(ENTRY), Delete.key(LEGACY_KEY), Put.of(MARKER, new byte[0])));
         }
 
         void clear() {
-            db.delete(Delete.prefix(prefix));
+            db.delete(Delete.prefix("cache/upgrade/"));
         }
     }
 
     @Test
-    void during_a_rolling_upgrade_no_change_by_either_release_is_lost(KvClient db) {
-        PreviousRelease old = new PreviousRelease(db, "cache/upgrade/");
+    void during_a_rolling_upgrade_neither_release_serves_a_value_that_the_other_has_changed(KvClient db) {
+        PreviousRelease old = new PreviousRelease(db);
         Cache cache = cache("upgrade");
 
-        for (Runnable change : List.<Runnable>of(() -> old.evict(7), old::clear, () -> old.put(7, "newer"))) {
-            cache.put(7, new Price(1));
-            assertThat(old.get(7)).contains(new Price(1));
+        for (Runnable change : List.<Runnable>of(old::evict, old::clear, () -> old.put("newer"))) {
+            cache.evict(7);
+            cache.put(7, "new");
+            assertThat(old.get()).contains("new");
             change.run();
             assertThat(cache.get(7)).isNull();
-            cache.evict(7);
         }
         for (Runnable change : List.<Runnable>of(() -> cache.evict(7), cache::clear)) {
-            old.put(7, "old");
+            old.put("old");
+            assertThat(old.get()).contains("old");
             change.run();
-            assertThat(old.get(7)).isEmpty();
+            assertThat(old.get()).isEmpty();
         }
-        cache.put(8, null);
-        assertThat(old.get(8)).contains(NullValue.INSTANCE);
+        old.put("old");
+        cache.put(7, "new");
+        assertThat(old.get()).contains("new");
+        assertThat(errors("upgrade", "unreadable")).isZero();
+
+        cache.evict(7);
+        cache.get(7, () -> {
+            old.evict();
+            return "loaded before the eviction";
+        });
+        assertThat(old.get()).isEmpty();
     }
 
     @Test
-    void instances_with_and_without_legacy_keys_see_each_others_changes() {
-        Cache with = shared("mixed");
-        KvCacheManager manager = instance(TIMEOUT, false, SERIALIZED);
-        Cache without = manager.getCache("mixed");
+    void clearing_a_cache_keeps_one_whose_name_extends_it() {
+        cache("outer/nested").put(7, "kept");
 
-        for (List<Cache> pair : List.of(List.of(with, without), List.of(without, with))) {
-            Supplier<String> served = () -> pair.get(0).get(7, String.class);
-            for (Runnable change : List.<Runnable>of(
-                    () -> pair.get(1).evict(7),
-                    pair.get(1)::clear,
-                    () -> pair.get(1).put(7, "new"))) {
-                pair.get(0).evict(7);
-                pair.get(0).put(7, "old");
-                assertThat(served.get()).isEqualTo("old");
-                change.run();
-                assertThat(served.get()).isNotEqualTo("old");
-            }
-        }
-        manager.getCache("mixed/nested").put(7, "kept");
-        without.clear();
-        assertThat(manager.getCache("mixed/nested").get(7, String.class)).isEqualTo("kept");
+        cache("outer").clear();
+
+        assertThat(cache("outer/nested").get(7, String.class)).isEqualTo("kept");
     }
 
     @Test

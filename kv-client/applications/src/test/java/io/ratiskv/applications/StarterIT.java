@@ -11,6 +11,7 @@ import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.QueueSpec;
+import io.ratiskv.client.Range;
 import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.Transaction;
 import io.ratiskv.client.cache.NearCache;
@@ -132,7 +133,7 @@ class StarterIT extends SharedCluster {
             Catalogue catalogue = shop.getBean(Catalogue.class);
             assertThat(catalogue.name("7")).isEqualTo(catalogue.name("7"));
             assertThat(seen.looked).hasValue(1);
-            assertThat(test.get("cache/names/7")).isPresent();
+            assertThat(test.range(Range.prefix("cache/names/")).entries()).hasSize(1);
 
             Lock lock = shop.getBean(LockRegistry.class).obtain("stock");
             lock.lock();

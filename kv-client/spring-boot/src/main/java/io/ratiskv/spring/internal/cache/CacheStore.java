@@ -8,8 +8,6 @@ import io.ratiskv.client.Delete;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
-import io.ratiskv.client.LeaseNotFoundException;
-import io.ratiskv.client.Op;
 import io.ratiskv.client.OutOfSpaceException;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
@@ -20,11 +18,9 @@ import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the entries of one cache in the store. No method blocks; failures are left to the caller. */
@@ -37,7 +33,9 @@ final class CacheStore {
 
     private final KvClient client;
     private final CacheLayout layout;
-    private final CacheLeases leases;
+    /** Zero if entries do not expire. The store removes expired entries, and readers enforce the exact time. */
+    private final Duration timeToLive;
+
     private final Duration readTimeout;
     private final Clock clock;
     private final AtomicLong clearSteps = new AtomicLong();
@@ -48,41 +46,26 @@ final class CacheStore {
      * @param revision of the store, as a {@linkplain #stamp stamp}; 0 if it was not read
      * @param stored the entry's key, even if it holds no valid entry
      */
-    record Lookup(long revision, Optional<KeyValue> stored, Optional<KeyValue> legacy) {
-        static final Lookup SKIPPED = new Lookup(0, Optional.empty(), Optional.empty());
+    record Lookup(long revision, Optional<KeyValue> stored) {
+        static final Lookup SKIPPED = new Lookup(0, Optional.empty());
     }
 
-    CacheStore(KvClient client, CacheLayout layout, CacheLeases leases, Duration readTimeout, Clock clock) {
+    CacheStore(KvClient client, CacheLayout layout, Duration timeToLive, Duration readTimeout, Clock clock) {
         this.client = client;
         this.layout = layout;
-        this.leases = leases;
+        this.timeToLive = timeToLive.compareTo(Put.TTL_MAX) < 0 ? timeToLive : Put.TTL_MAX;
         this.readTimeout = readTimeout;
         this.clock = clock;
     }
 
-    /**
-     * Reads the entry and its legacy key as of one revision. Linearizable whatever the client's default is: an older
-     * state may contain an evicted entry.
-     */
+    /** Linearizable whatever the client's default is: an older state may contain an evicted entry. */
     CompletableFuture<Lookup> read(CacheKey key) {
         AsyncKv store = client.async().withDeadline(readTimeout).withConsistency(Consistency.LINEARIZABLE);
         long history = client.historyChanges();
-        Bytes legacyKey = key.legacy();
-        if (legacyKey == null) {
-            return store.range(Range.key(key.entry()))
-                    .thenApply(found -> new Lookup(stamp(history, found.revision()), first(found), Optional.empty()));
-        }
-        // Two concurrent reads, because a transaction would go through the log. A write between them would make the
-        // entry look outdated, so the legacy key is then read again.
-        Range legacy = Range.key(legacyKey);
-        CompletableFuture<RangeResult> concurrent = store.range(legacy);
         return store.range(Range.key(key.entry()))
-                .thenCompose(found -> concurrent
-                        .thenCompose(payload -> mayBeTorn(found, payload)
-                                ? store.range(legacy.atRevision(found.revision()))
-                                : CompletableFuture.completedFuture(payload))
-                        .thenApply(
-                                payload -> new Lookup(stamp(history, found.revision()), first(found), first(payload))));
+                .thenApply(found -> new Lookup(
+                        stamp(history, found.revision()),
+                        found.entries().stream().findFirst()));
     }
 
     /** Combines a revision with the client's changes of history, because a rebuilt cluster repeats revisions. */
@@ -96,30 +79,15 @@ final class CacheStore {
         return stamp == stamp(client.historyChanges(), revision) ? revision : 0;
     }
 
-    private static boolean mayBeTorn(RangeResult entry, RangeResult legacy) {
-        return entry.revision() != legacy.revision()
-                && first(entry).isPresent()
-                && !first(entry).map(KeyValue::modRevision).equals(first(legacy).map(KeyValue::modRevision));
-    }
-
-    private static Optional<KeyValue> first(RangeResult found) {
-        return found.entries().stream().findFirst();
-    }
-
     /**
-     * The entry that a read found, unless it is outdated or has expired.
+     * The entry that a read found, unless it has expired or lacks its payload.
      *
      * @throws IllegalArgumentException if its header is damaged
      */
     Optional<CacheEntry> entryOf(Lookup lookup) {
-        if (lookup.stored().isEmpty()) {
-            return Optional.empty();
-        }
-        KeyValue stored = lookup.stored().get();
-        Optional<CacheEntry> entry = CacheEntry.of(stored, lookup.legacy())
-                .filter(found -> leases.expiryOf(found.writtenMillis()) > clock.millis());
-        entry.ifPresent(found -> leases.retain(stored.lease(), found.writtenMillis()));
-        return entry;
+        return lookup.stored()
+                .flatMap(stored -> CacheEntry.of(stored.value()))
+                .filter(entry -> timeToLive.isZero() || entry.writtenMillis() + timeToLive.toMillis() > clock.millis());
     }
 
     /**
@@ -131,60 +99,47 @@ final class CacheStore {
     CompletableFuture<Boolean> put(CacheWrite write, CacheEntry entry) {
         CacheKey key = write.key();
         if (!write.isLoad()) {
-            return put(key, entry, puts -> Txn.of(puts).then(mark(key.marker())));
+            return succeeds(Txn.of(putOf(key, entry), mark(key.marker())));
         }
         long next = revisionOf(write.missRevision().getAsLong()) + 1;
         Txn unchanged = Txn.when(
                         Compare.modRevision(KeyRange.key(key.marker())).lessThan(next),
                         Compare.modRevision(KeyRange.key(layout.clearMarker())).lessThan(next))
-                .otherwise(deletes(key));
-        return put(key, entry, unchanged::then);
+                .otherwise(Delete.key(key.entry()));
+        return succeeds(unchanged.then(putOf(key, entry)));
     }
 
     /** Stores an entry if its key has not been written since the lookup, and returns whether it did. */
     CompletableFuture<Boolean> putIfUnchanged(CacheKey key, CacheEntry entry, Lookup seen) {
         long revision = seen.stored().map(KeyValue::modRevision).orElse(0L);
         Txn unchanged = Txn.when(Compare.modRevision(KeyRange.key(key.entry())).equalTo(revision));
-        return put(key, entry, puts -> unchanged.then(puts).then(mark(key.marker())));
+        return succeeds(unchanged.then(putOf(key, entry), mark(key.marker())));
     }
 
-    private CompletableFuture<Boolean> put(CacheKey key, CacheEntry entry, Function<Op[], Txn> txn) {
-        return putWithExpiry(key, entry, txn)
-                .exceptionallyCompose(failure -> CacheFailure.causeOf(failure) instanceof LeaseNotFoundException
-                        ? putWithExpiry(key, entry, txn)
-                        : CompletableFuture.failedFuture(failure));
+    private Put putOf(CacheKey key, CacheEntry entry) {
+        Put put = Put.of(key.entry(), entry.stored());
+        return timeToLive.isZero() ? put : put.withTtl(Duration.ofMillis(Math.max(1, timeToLive.toMillis())));
     }
 
-    private CompletableFuture<Boolean> putWithExpiry(CacheKey key, CacheEntry entry, Function<Op[], Txn> txn) {
-        Bytes legacy = key.legacy();
-        Put own = Put.of(key.entry(), entry.stored(legacy != null));
-        List<Put> puts = legacy == null ? List.of(own) : List.of(own, Put.of(legacy, entry.payload()));
-        return leases.withExpiry(
-                puts,
-                entry.writtenMillis(),
-                expiring -> client.async()
-                        .txn(txn.apply(expiring.toArray(Op[]::new)))
-                        .thenApply(TxnResult::succeeded));
+    private CompletableFuture<Boolean> succeeds(Txn txn) {
+        return client.async().txn(txn).thenApply(TxnResult::succeeded);
     }
 
     /** Deletes an entry, also if the store is too full for the marker, and returns whether there was one. */
     CompletableFuture<Boolean> evict(CacheKey key) {
+        Txn delete = Txn.of(Delete.key(key.entry()));
         return client.async()
-                .txn(Txn.of(deletes(key)).then(mark(key.marker())))
+                .txn(delete.then(mark(key.marker())))
                 .exceptionallyCompose(failure -> {
                     Throwable cause = CacheFailure.causeOf(failure);
                     if (cause instanceof OutOfSpaceException) {
-                        return client.async().txn(Txn.of(deletes(key)));
+                        return client.async().txn(delete);
                     }
                     if (cause instanceof RateLimitedException) {
                         // Deletes are not limited. The eviction still fails, so that its marker is retried.
                         return client.async()
-                                .txn(Txn.of(deletes(key)))
+                                .txn(delete)
                                 .thenCompose(deleted -> CompletableFuture.failedFuture(failure));
-                    }
-                    if (cause instanceof TooLargeException) {
-                        // The members accept shorter keys than the legacy key, which therefore does not exist.
-                        return client.async().txn(Txn.of(deletes(key.withoutLegacy())));
                     }
                     return CompletableFuture.failedFuture(failure);
                 })
@@ -242,12 +197,5 @@ final class CacheStore {
 
     private static Put mark(Bytes marker) {
         return Put.of(marker, Bytes.EMPTY);
-    }
-
-    private static Op[] deletes(CacheKey key) {
-        Bytes legacy = key.legacy();
-        return legacy == null
-                ? new Op[] {Delete.key(key.entry())}
-                : new Op[] {Delete.key(key.entry()), Delete.key(legacy)};
     }
 }

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs the delayed, non-blocking tasks of one cache manager. Its thread exists only while a task is scheduled. */
 final class CacheTimer implements AutoCloseable {
-    // Holds one task at most for each cache, for each time to live and for the circuit breaker.
+    // Holds one task at most for each cache and for the circuit breaker.
     private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
             1,
             task -> {

@@ -27,11 +27,10 @@ final class CacheValues {
         types.learn(ValueType.declared(ResolvableType.forClass(type)));
     }
 
-    Optional<CacheEntry> encode(CacheKey key, @Nullable Object value) {
+    Optional<CacheEntry> encode(@Nullable Object value) {
         try {
             if (value == null) {
-                Bytes payload = key.legacy() == null ? Bytes.EMPTY : Bytes.of(format.legacyNull());
-                return Optional.of(new CacheEntry(format.id(), true, clock.millis(), payload));
+                return Optional.of(new CacheEntry(format.id(), true, clock.millis(), Bytes.EMPTY));
             }
             types.learn(ValueType.of(value));
             return Optional.of(new CacheEntry(format.id(), false, clock.millis(), Bytes.of(format.encode(value))));

@@ -10,7 +10,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +37,6 @@ public final class Caches {
     private final Map<String, KvCache> caches = new ConcurrentHashMap<>();
 
     // Guarded by this.
-    private final Map<Duration, CacheLeases> leases = new HashMap<>();
     private final List<Consumer<KvCache>> observers = new ArrayList<>();
 
     /** Returns caches that encode values with the application's codec. */
@@ -138,9 +136,7 @@ public final class Caches {
             }
             Duration timeToLive = properties.timesToLive().getOrDefault(name, properties.timeToLive());
             CacheTypes types = new CacheTypes(name, methods);
-            CacheFormat format = formats.apply(types);
-            CacheLayout layout = new CacheLayout(prefix, name, properties.legacyKeys() && format.isLegacy());
-            cache = new KvCache(name, shared, layout, leases.computeIfAbsent(timeToLive, this::leases), format, types);
+            cache = new KvCache(name, shared, new CacheLayout(prefix, name), timeToLive, formats.apply(types), types);
             caches.put(name, cache);
             notified = List.copyOf(observers);
         }
@@ -148,21 +144,6 @@ public final class Caches {
             observer.accept(cache);
         }
         return cache;
-    }
-
-    private CacheLeases leases(Duration timeToLive) {
-        CacheLeases created = new CacheLeases(shared.client(), timeToLive, shared.clock());
-        if (created.needsRenewals()) {
-            renewRegularly(created);
-        }
-        return created;
-    }
-
-    private void renewRegularly(CacheLeases renewed) {
-        shared.timer().after(CacheLeases.RENEWAL_INTERVAL, () -> {
-            renewRegularly(renewed);
-            renewed.renew();
-        });
     }
 
     public Collection<String> getCacheNames() {

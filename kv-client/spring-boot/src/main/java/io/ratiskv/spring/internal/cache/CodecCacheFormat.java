@@ -4,7 +4,6 @@ import io.ratiskv.client.Codec;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
-import org.springframework.cache.support.NullValue;
 
 /**
  * Encodes cached values with the application's own codec. It verifies that the codec restores the type of a value: JSON
@@ -36,16 +35,6 @@ final class CodecCacheFormat implements CacheFormat {
     @Override
     public Object decode(byte[] bytes) {
         return Objects.requireNonNull(codec.decode(bytes), "the codec returned null");
-    }
-
-    @Override
-    public byte[] legacyNull() {
-        try {
-            return codec.encode(NullValue.INSTANCE);
-        } catch (Exception unsupported) {
-            // Release 0.2 could not cache null with this codec; this release does not read the payload of a null.
-            return new byte[0];
-        }
     }
 
     /** The codec decides which fields of an ordinary class matter. Containers must have the same contents. */

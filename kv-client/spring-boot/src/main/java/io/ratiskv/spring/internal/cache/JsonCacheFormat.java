@@ -41,11 +41,6 @@ final class JsonCacheFormat implements CacheFormat {
         return 'J';
     }
 
-    @Override
-    public boolean isLegacy() {
-        return false;
-    }
-
     /** Uses the first known type as which the value is restored completely. */
     @Override
     public byte[] encode(Object value) {

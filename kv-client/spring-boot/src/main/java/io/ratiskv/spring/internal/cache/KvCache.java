@@ -67,7 +67,7 @@ final class KvCache implements Cache {
         }
     }
 
-    KvCache(String name, Shared shared, CacheLayout layout, CacheLeases leases, CacheFormat format, CacheTypes types) {
+    KvCache(String name, Shared shared, CacheLayout layout, Duration timeToLive, CacheFormat format, CacheTypes types) {
         this.name = name;
         this.client = shared.client();
         this.breaker = shared.breaker();
@@ -76,7 +76,7 @@ final class KvCache implements Cache {
         this.layout = layout;
         this.counters = new CacheCounters(name);
         this.values = new CacheValues(format, types, counters, shared.clock());
-        this.store = new CacheStore(client, layout, leases, waits.timeout(), shared.clock());
+        this.store = new CacheStore(client, layout, timeToLive, waits.timeout(), shared.clock());
         this.writer = new CacheWriter(store, breaker, shared.timer(), counters);
     }
 
@@ -232,15 +232,13 @@ final class KvCache implements Cache {
     @Override
     public void put(Object key, @Nullable Object value) {
         CacheKey stored = keyOf(key);
-        if (stored == null) {
-            legacyKeyOf(key).ifPresent(legacy -> waits.forWrite(write(CacheWrite.eviction(legacy))));
-        } else {
+        if (stored != null) {
             waits.forWrite(put(stored, value, misses.remove(stored)));
         }
     }
 
     private CompletableFuture<Boolean> put(CacheKey key, @Nullable Object value, OptionalLong missRevision) {
-        CacheWrite write = values.encode(key, value)
+        CacheWrite write = values.encode(value)
                 .map(entry -> new CacheWrite(key, entry, missRevision))
                 .orElseGet(() -> CacheWrite.eviction(key));
         boolean committed = write.isLoad()
@@ -271,7 +269,7 @@ final class KvCache implements Cache {
                 waits.forWrite(put(stored, value, result.missRevision()));
                 return null;
             }
-            Optional<CacheEntry> entry = values.encode(stored, value);
+            Optional<CacheEntry> entry = values.encode(value);
             if (entry.isEmpty() || !isOvertaken(stored, entry.get(), result.lookup())) {
                 return null;
             }
@@ -313,7 +311,7 @@ final class KvCache implements Cache {
         counters.evictions.increment();
         CacheKey stored = keyOf(key);
         if (stored == null) {
-            return legacyKeyOf(key).map(CacheWrite::eviction);
+            return Optional.empty();
         }
         misses.remove(stored);
         return Optional.of(CacheWrite.eviction(stored));
@@ -339,16 +337,6 @@ final class KvCache implements Cache {
         } catch (Exception | StackOverflowError failure) {
             counters.failed(CacheFailure.KEY, failure);
             return null;
-        }
-    }
-
-    /** Release 0.2 caches keys that this one does not. */
-    private Optional<CacheKey> legacyKeyOf(Object key) {
-        try {
-            return Optional.ofNullable(layout.legacyOnly(key));
-        } catch (Exception | StackOverflowError failure) {
-            counters.failed(CacheFailure.KEY, failure);
-            return Optional.empty();
         }
     }
 

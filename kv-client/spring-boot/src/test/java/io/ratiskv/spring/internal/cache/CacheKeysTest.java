@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.cache.interceptor.SimpleKey;
 
 class CacheKeysTest {
-    private final CacheLayout layout = new CacheLayout("cache/", "names", true);
+    private final CacheLayout layout = new CacheLayout("cache/", "names");
 
     private record Login(String tenant, String name) {
         @Override
@@ -142,12 +142,5 @@ class CacheKeysTest {
         assertThat(ObjectDigest.haveSameState(new Filter("a"), new Filter("b"))).isFalse();
         assertThat(ObjectDigest.haveSameState(new TreeMap<>(String.CASE_INSENSITIVE_ORDER), Map.of()))
                 .isFalse();
-    }
-
-    @Test
-    void only_a_key_that_the_previous_release_could_store_has_a_legacy_key() {
-        assertThat(layout.keyOf(7).legacy()).isEqualTo(Bytes.of("cache/names/7"));
-        assertThat(layout.keyOf("x".repeat(20_000)).legacy()).isNull();
-        assertThat(layout.keyOf(new byte[1]).legacy()).isNull();
     }
 }

@@ -4,15 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ratiskv.client.AsyncKvClient;
-import io.ratiskv.client.AsyncLeases;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Compare;
 import io.ratiskv.client.Delete;
 import io.ratiskv.client.KvClient;
-import io.ratiskv.client.LeaseNotFoundException;
-import io.ratiskv.client.Leases;
 import io.ratiskv.client.Op;
-import io.ratiskv.client.ProtocolMismatchException;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.RateLimitedException;
@@ -22,9 +18,6 @@ import io.ratiskv.spring.KvProperties;
 import java.lang.reflect.Proxy;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +25,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
@@ -69,67 +61,8 @@ class KvCacheTest {
         cache.evict("one more");
 
         assertThat(cache.writer().pendingEvictions()).isLessThan(CacheWriter.PENDING_MAX);
-        assertThat(cache.writer().isEvictionPending(new CacheLayout("cache/", "names", true).keyOf(0)))
+        assertThat(cache.writer().isEvictionPending(new CacheLayout("cache/", "names").keyOf(0)))
                 .isTrue();
-    }
-
-    @Test
-    void the_lease_of_a_long_lived_entry_is_renewed_until_it_outlasts_the_entry() {
-        List<Object> renewed = new ArrayList<>();
-        AsyncLeases store = stub(AsyncLeases.class, args -> {
-            renewed.add(args[0]);
-            return CompletableFuture.completedFuture(Leases.TTL_MAX);
-        });
-        KvClient client = stub(KvClient.class, none -> stub(AsyncKvClient.class, also -> store));
-        Instant now = Instant.parse("2026-01-31T00:00:00Z");
-        CacheLeases leases = new CacheLeases(client, Duration.ofDays(7), Clock.fixed(now, ZoneOffset.UTC));
-        leases.retain(1, now.toEpochMilli());
-        leases.retain(2, now.minus(Duration.ofHours(6 * 24 + 1)).toEpochMilli());
-        leases.retain(3, now.minus(Duration.ofDays(8)).toEpochMilli());
-
-        leases.renew().join();
-        leases.renew().join();
-
-        assertThat(renewed).containsExactlyInAnyOrder(1L, 1L, 2L);
-    }
-
-    @Test
-    void entries_share_leases_only_while_the_cluster_refuses_a_time_to_live_and_a_revoked_lease_is_replaced() {
-        AtomicBoolean isUpgraded = new AtomicBoolean();
-        AtomicLong granted = new AtomicLong();
-        AtomicLong now = new AtomicLong();
-        List<String> sent = new ArrayList<>();
-        AsyncLeases grants =
-                stub(AsyncLeases.class, ttl -> CompletableFuture.completedFuture(granted.incrementAndGet()));
-        AsyncKvClient cluster = stub(AsyncKvClient.class, args -> {
-            if (args == null) {
-                return grants;
-            }
-            Put put = (Put) ((Txn) args[0]).success().get(0);
-            sent.add(put.ttl().map(Duration::toString).orElse("lease " + put.lease()));
-            if (put.ttl().isPresent() && !isUpgraded.get()) {
-                return CompletableFuture.failedFuture(new ProtocolMismatchException("needs log format 7"));
-            }
-            return put.lease() == 1
-                    ? CompletableFuture.failedFuture(new LeaseNotFoundException("revoked", null))
-                    : CompletableFuture.completedFuture(new TxnResult(1, true, List.of()));
-        });
-        KvClient client = stub(KvClient.class, none -> cluster);
-        InstantSource time = () -> Instant.ofEpochSecond(now.get());
-        Clock clock = time.withZone(ZoneOffset.UTC);
-        CacheLayout layout = new CacheLayout("cache/", "names", false);
-        CacheLeases leases = new CacheLeases(client, Duration.ofHours(1), clock);
-        CacheStore store = new CacheStore(client, layout, leases, Duration.ofSeconds(1), clock);
-        CacheEntry entry = new CacheEntry((byte) 1, false, 0, Bytes.EMPTY);
-        CacheWrite write = new CacheWrite(layout.keyOf("apples"), entry, OptionalLong.empty());
-
-        store.put(write, entry).join();
-        store.put(write, entry).join();
-        isUpgraded.set(true);
-        now.addAndGet(60);
-        store.put(write, entry).join();
-
-        assertThat(sent).containsExactly("PT1H", "lease 1", "lease 2", "lease 2", "PT1H");
     }
 
     @Test
@@ -146,9 +79,8 @@ class KvCacheTest {
             return CompletableFuture.completedFuture(new TxnResult(1, true, List.of()));
         });
         KvClient client = stub(KvClient.class, none -> cluster);
-        CacheLayout layout = new CacheLayout("cache/", "names", false);
-        CacheLeases leases = new CacheLeases(client, Duration.ZERO, Clock.systemUTC());
-        CacheStore store = new CacheStore(client, layout, leases, Duration.ofSeconds(1), Clock.systemUTC());
+        CacheLayout layout = new CacheLayout("cache/", "names");
+        CacheStore store = new CacheStore(client, layout, Duration.ZERO, Duration.ofSeconds(1), Clock.systemUTC());
         CacheKey key = layout.keyOf("apples");
 
         CompletableFuture<Boolean> eviction = store.evict(key);
@@ -175,9 +107,8 @@ class KvCacheTest {
                 loader,
                 new Class<?>[] {KvClient.class},
                 (self, method, args) -> method.getName().equals("async") ? cluster : historyChanges.get());
-        CacheLayout layout = new CacheLayout("cache/", "names", false);
-        CacheLeases leases = new CacheLeases(client, Duration.ZERO, Clock.systemUTC());
-        CacheStore store = new CacheStore(client, layout, leases, Duration.ofSeconds(1), Clock.systemUTC());
+        CacheLayout layout = new CacheLayout("cache/", "names");
+        CacheStore store = new CacheStore(client, layout, Duration.ZERO, Duration.ofSeconds(1), Clock.systemUTC());
         CacheKey key = layout.keyOf("apples");
         CacheEntry entry = new CacheEntry((byte) 1, false, 0, Bytes.EMPTY);
         long before = store.read(key).join().revision();
