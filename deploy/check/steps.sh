@@ -77,7 +77,7 @@ step_login() {
     remove_cluster
     small_release kv
     issue member kv "$namespace"
-    values kv login "{members: 1, defaults: '0.7',
+    values kv login "{members: 1,
         security: {enabled: true, serviceAccountLogin: true, secrets: {members: kv-tls}}}"
     grant_writer read-write
     deploy kv
@@ -102,7 +102,7 @@ step_login() {
 }
 
 grant_writer() {
-    values kv users "apply: {prune: true, file: '{defaults: 0.7,
+    values kv users "apply: {prune: true, file: '{
         roles: {admin: {cluster: [admin]}, writer: {$1: [writes/*]}},
         users: {admin: {roles: [admin]}, writer: {roles: [writer], service-accounts: [$apps/default]}}}'}"
 }
@@ -116,7 +116,7 @@ step_parent() {
     printf 'apiVersion: v2\nname: shop\nversion: 1.0.0\ndependencies:\n' > "$parent/Chart.yaml"
     for store in orders stock; do
         echo "  - {name: ratis-kv, version: '>=0.0.0-0', alias: $store}" >> "$parent/Chart.yaml"
-        echo "$store: {defaults: '0.5', members: 1, image: {repository: '${image%:*}', tag: '${image##*:}'},
+        echo "$store: {distinctNames: true, members: 1, image: {repository: '${image%:*}', tag: '${image##*:}'},
             memory: 1536Mi, cpu: 50m, storage: {quota: 512Mi, size: 2Gi}, rollOut: {minReadySeconds: 5}}" >> "$parent/values.yaml"
     done
     h upgrade --install shop "$parent" --wait --timeout="${timeout}s"

@@ -1,10 +1,8 @@
 # The manual is docs/operate/kubernetes.md. Sizes are whole numbers of Mi, Gi or Ti.
 
-# The release whose defaults apply (docs/reference/defaults.md). Set "0.7" in a new installation.
-defaults: ""
 # The name of the StatefulSet and of the clients' Service, and the prefix of all other names. Default: the release's.
 fullnameOverride: ""
-# Whether a subchart is named RELEASE-ALIAS instead. Default: true from defaults "0.5". An existing store needs false.
+# Whether a subchart is named RELEASE-ALIAS instead. A subchart needs this value or fullnameOverride.
 distinctNames: null
 # The cluster's name. Only a recovery changes it. Default: the name of the StatefulSet.
 clusterId: ""
@@ -16,11 +14,8 @@ image:
   # Default: the chart's appVersion.
   tag: ""
   pullPolicy: IfNotPresent
-  # Names of Secrets.
+  # Names of Secrets, in addition to global.imagePullSecrets.
   pullSecrets: []
-  # Whether global.imageRegistry and global.imagePullSecrets apply. Default: true from defaults "0.5".
-  useGlobalRegistry: null
-  useGlobalPullSecrets: null
   # Provides the shell and the file tools of the toolbox and of recovery.mode=upload.
   shell: busybox:1.37
 
@@ -53,7 +48,7 @@ userId: 10001
 # Scheduling. The first four apply to all pods, and the others to the members.
 nodeSelector:
   kubernetes.io/os: linux
-  # Below defaults "0.6", kubernetes.io/arch is amd64 unless you set it.
+  # If your image has only one architecture, add kubernetes.io/arch.
 tolerations: []
 nodeAffinity: {}
 priorityClassName: ""
@@ -108,8 +103,7 @@ rollOut:
   minReadySeconds: 15
   # How long a roll-out waits without progress. Raise it if a member needs longer to start, restore or catch up.
   timeoutSeconds: 900
-  # The complete name of the image that runs the hooks, of release 0.4 or later (0.5 with `apply`).
-  # Default: the members' image.
+  # The complete name of the image that runs the hooks. Default: the members' image.
   image: ""
 
 security:
@@ -141,7 +135,6 @@ security:
 # Users, roles, quotas, queues, topics and bindings (docs/operate/apply.md).
 apply:
   # The text of the file: write `file: |` and indent it, or pass --set-file apply.file=FILE.
-  # Begin it with `defaults: "0.7"`, which keeps services' own bindings. The chart's `defaults` does not apply to it.
   file: ""
   # Removes the users and roles that the file omits, except for the chart's own, and with that key the
   # administrators' bindings.

@@ -50,7 +50,7 @@ env:
   {{- end }}
   {{- $audience := get $settings "security.jwt.audience" }}
   {{- range $key, $value := .Values.settings }}{{ $_ := set $settings $key $value }}{{ end }}
-  {{- if and $audience (not (has (toString (.Values.defaults | default "")) (list "" "0.4" "0.5" "0.6"))) }}
+  {{- if $audience }}
   {{- $given := get $settings "security.jwt.audience" }}
   {{- $all := append (kindIs "string" $given | ternary $given (toJson $given) | splitList ",") $audience }}
   {{- $_ := set $settings "security.jwt.audience" (compact $all | uniq | join ",") }}

@@ -1,15 +1,18 @@
 {{/* Names, labels, and the facts that are derived from several values. A condition yields "true" or nothing. */}}
 
-{{/* (list ROOT SETTING): whether a default of release 0.5 applies. Its own setting takes precedence. */}}
-{{- define "ratis-kv.isChosen" -}}
-{{ if kindIs "bool" (last .) | ternary (last .) (not (has (toString ((first .).Values.defaults | default "")) (list "" "0.4"))) }}true{{ end }}
+{{/*
+Whether a subchart is named RELEASE-ALIAS: "true", "false", or nothing if the values do not say. Existing stores have
+their names from `defaults`, which has no other effect.
+*/}}
+{{- define "ratis-kv.distinctNames" -}}
+{{ if kindIs "bool" .Values.distinctNames }}{{ .Values.distinctNames }}{{ else if .Values.defaults }}{{ ne (toString .Values.defaults) "0.4" }}{{ end }}
 {{- end }}
 
 {{/* In a subchart, .Chart.Name is the alias, which may contain capitals and underscores. */}}
 {{- define "ratis-kv.name" -}}
 {{- if .Values.fullnameOverride -}}
 {{ .Values.fullnameOverride }}
-{{- else if and (not .Chart.IsRoot) (include "ratis-kv.isChosen" (list . .Values.distinctNames)) -}}
+{{- else if and (not .Chart.IsRoot) (eq (include "ratis-kv.distinctNames" .) "true") -}}
 {{ .Release.Name }}-{{ .Chart.Name | lower | replace "_" "-" }}
 {{- else -}}
 {{ .Release.Name }}
@@ -33,9 +36,8 @@
 
 {{/* (list ROOT IMAGE): the image, with global.imageRegistry in place of its own registry. */}}
 {{- define "ratis-kv.inRegistry" -}}
-{{- $ := first . -}}
-{{- $registry := ($.Values.global).imageRegistry -}}
-{{- if and $registry (include "ratis-kv.isChosen" (list $ $.Values.image.useGlobalRegistry)) -}}
+{{- $registry := ((first .).Values.global).imageRegistry -}}
+{{- if $registry -}}
 {{ trimSuffix "/" $registry }}/{{ regexReplaceAll "^([^/]*[.:][^/]*|localhost)/" (last .) "" }}
 {{- else -}}
 {{ last . }}

@@ -34,13 +34,11 @@ securityContext:
   seccompProfile:
     type: RuntimeDefault
 {{- $secrets := .Values.image.pullSecrets | default list }}
-{{- if include "ratis-kv.isChosen" (list . .Values.image.useGlobalPullSecrets) }}
-  {{- $global := (.Values.global).imagePullSecrets }}
-  {{- range kindIs "string" $global | ternary (compact (list $global)) $global }}
-    {{- $secret := . }}
-    {{- if kindIs "map" . }}{{ $secret = .name }}{{ end }}
-    {{- $secrets = append $secrets $secret | uniq }}
-  {{- end }}
+{{- $global := (.Values.global).imagePullSecrets }}
+{{- range kindIs "string" $global | ternary (compact (list $global)) $global }}
+  {{- $secret := . }}
+  {{- if kindIs "map" . }}{{ $secret = .name }}{{ end }}
+  {{- $secrets = append $secrets $secret | uniq }}
 {{- end }}
 {{- with $secrets }}
 imagePullSecrets:
@@ -50,10 +48,6 @@ imagePullSecrets:
 {{- end }}
 {{- with .Values.nodeSelector }}
 nodeSelector:
-  {{- /* The images of these releases exist only for amd64. */}}
-  {{- if and (has (toString ($.Values.defaults | default "")) (list "" "0.4" "0.5")) (not (hasKey . "kubernetes.io/arch")) }}
-  kubernetes.io/arch: amd64
-  {{- end }}
   {{- range $label, $value := . }}
   {{- if kindIs "string" $value }}
   {{- dict $label $value | toYaml | nindent 2 }}
@@ -163,14 +157,6 @@ compiler.
 - name: _JAVA_OPTIONS
   value: -Xmx{{ div (mul 2 (include "ratis-kv.mebibytes" (((.resources).limits).memory | default "640Mi"))) 5 }}m -XX:TieredStopAtLevel=4
 {{ include "ratis-kv.mallocEnv" . }}
-{{- end }}
-
-{{/* For the pods in which kvctl reads a user's sync file. */}}
-{{- define "ratis-kv.defaultsEnv" -}}
-{{- with .Values.defaults }}
-- name: KVCTL_DEFAULTS
-  value: {{ quote . }}
-{{- end }}
 {{- end }}
 
 {{/* Converts a map of settings to variables. */}}

@@ -31,14 +31,6 @@ ttlSecondsAfterFinished: 0
 backoffLimit: 1000
 {{- end }}
 
-{{- /* Says why the image cannot run that Job, or nothing. An image with another tag rejects the Job's command. */}}
-{{- define "ratis-kv.appliedImageProblem" -}}
-{{- $image := .Values.rollOut.image | default (include "ratis-kv.image" .) -}}
-{{- if and (include "ratis-kv.appliedJob" .) (regexMatch ":v?0\\.[1-4]([.@-]|$)" $image) -}}
-The image {{ $image }} cannot roll out rendered manifests. Set rollOut.image to one of release 0.5 or later.
-{{- end -}}
-{{- end }}
-
 {{- /* (list ROOT EVENTS ARGO_PHASE WEIGHT) */}}
 {{- define "ratis-kv.hook" -}}
 annotations:

@@ -14,14 +14,20 @@ by the hook `prepare`, because a rollback and Argo CD render without access to i
   {{- $problems = append $problems (printf "%q cannot name the Services and pods. Use a release name or fullnameOverride of up to 32 lower-case letters, digits and hyphens that starts with a letter." $name) }}
 {{- end }}
 
-{{- /* Named templates are shared by all charts of a release, and those of the chart of 0.4 ignore the alias. */}}
-{{- if and (eq $name .Release.Name) (not .Chart.IsRoot) (not $values.fullnameOverride) (include "ratis-kv.isChosen" (list . $values.distinctNames)) }}
-  {{- $problems = append $problems (printf "The store %s would be named %s, because another chart of this release replaces its templates. Use the same version of the chart for all stores." .Chart.Name $name) }}
+{{- if not (or .Chart.IsRoot $values.fullnameOverride) }}
+  {{- $distinct := include "ratis-kv.distinctNames" . }}
+  {{- if not $distinct }}
+    {{- /* A default would rename the existing stores of one kind, and rendered manifests cannot look them up. */}}
+    {{- $problems = append $problems (printf "The values of the subchart %s do not settle its name. For a new store, set distinctNames=true, which names it %s-%s. An existing store must keep the name of its StatefulSet, or it would start empty: if that is %s, set distinctNames=false." .Chart.Name .Release.Name (.Chart.Name | lower | replace "_" "-") .Release.Name) }}
+  {{- else if and (eq $distinct "true") (eq $name .Release.Name) }}
+    {{- /* Named templates are shared by all charts of a release, and those of the chart of 0.4 ignore the alias. */}}
+    {{- $problems = append $problems (printf "The store %s would be named %s, because another chart of this release replaces its templates. Use the same version of the chart for all stores." .Chart.Name $name) }}
+  {{- end }}
 {{- end }}
 
 {{- $stores := .Release.ratisKvStores | default dict }}
 {{- if gt (len (get $stores $name)) 1 }}
-  {{- $problems = append $problems (printf "The charts %s would all be named %s, and become one store. Give each new store defaults=0.7 and an alias that no other chart of the release uses, or a fullnameOverride of its own." (get $stores $name | sortAlpha | join " and ") $name) }}
+  {{- $problems = append $problems (printf "The charts %s would all be named %s, and become one store. Give each new store distinctNames=true and an alias that no other chart of the release uses, or a fullnameOverride of its own." (get $stores $name | sortAlpha | join " and ") $name) }}
 {{- end }}
 {{- range list "archiver" "backup" "gateway" "gateway-metrics" "headless" "hook" "tools" "workers" }}
   {{- if hasKey $stores (print $name "-" .) }}
@@ -102,10 +108,17 @@ by the hook `prepare`, because a rollback and Argo CD render without access to i
   {{- end }}
 {{- end }}
 
-{{- if and (include "ratis-kv.appliedImageProblem" .) (include "ratis-kv.isChosen" (list . "")) }}
-  {{- $problems = append $problems (include "ratis-kv.appliedImageProblem" .) }}
-{{- else if and (regexMatch "^v?0\\.[1-3]([.@-]|$)" $values.image.tag) (not $values.rollOut.image) }}
-  {{- $problems = append $problems (printf "The image of release %s cannot run the chart's hooks. Set rollOut.image to one of release 0.5 or later." $values.image.tag) }}
+{{- $hookImage := $values.rollOut.image | default (include "ratis-kv.image" .) }}
+{{- if regexMatch ":v?0\\.[1-7]([.@-]|$)" $hookImage }}
+  {{- $problems = append $problems (printf "The image %s cannot run the chart's hooks. Set image.tag or rollOut.image to one of release 0.8 or later." $hookImage) }}
+{{- end }}
+{{- if and $values.workers $values.defaults (regexMatch "^v?0\\.8([.@-]|$)" $values.image.tag) }}
+  {{- $problems = append $problems "Workers of release 0.8 would lose the settings that defaults selects for them. Upgrade or roll back the chart and the image together." }}
+{{- end }}
+{{- range $setting, $global := dict "useGlobalRegistry" "imageRegistry" "useGlobalPullSecrets" "imagePullSecrets" }}
+  {{- if eq (get $values.image $setting | toString) "false" }}
+    {{- $problems = append $problems (printf "image.%s=false is not supported: global.%s applies to every pod. Remove the former, and the latter if it does not suit the store." $setting $global) }}
+  {{- end }}
 {{- end }}
 
 {{- if $security.enabled }}

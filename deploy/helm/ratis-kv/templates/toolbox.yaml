@@ -21,7 +21,6 @@ spec:
         - name: TMPDIR
           value: /scratch
         {{- include "ratis-kv.mallocEnv" . | nindent 8 }}
-        {{- include "ratis-kv.defaultsEnv" . | indent 8 }}
         {{- include "ratis-kv.archiveEnv" $source | indent 8 }}
         {{- with (.Values.tools).extraEnv }}{{ toYaml . | nindent 8 }}{{ end }}
       {{- include "ratis-kv.resources" (list . .Values "100m" .Values.memory) | nindent 6 }}

@@ -48,7 +48,6 @@ spec:
             - name: KVCTL_ENDPOINTS
               value: {{ include "ratis-kv.name" $ }}:7100
             {{- include "ratis-kv.longRunningEnv" $worker | nindent 12 }}
-            {{- include "ratis-kv.defaultsEnv" $ | indent 12 }}
             {{- if $isTls }}
             {{- include "ratis-kv.certificatesEnv" $ | nindent 12 }}
             {{- end }}

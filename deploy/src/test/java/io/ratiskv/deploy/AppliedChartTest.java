@@ -86,19 +86,6 @@ class AppliedChartTest {
                         "StatefulSet/kv/spec/template/spec/containers/kv/env/FIRST_MEMBERS/value=1");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"image: {tag: 0.4.0}", "rollOut: {image: 'registry:5000/ratis-kv:0.4.1'}"})
-    void an_image_that_cannot_run_the_job_has_a_warning_and_is_refused_with_the_new_defaults(String image)
-            throws Exception {
-        Renderer renderer = new Renderer(directory);
-
-        assertThat(renderer.refusal(image + "\ndefaults: '0.5'")).contains("Set rollOut.image");
-        renderer.chart(image);
-        assertThat(renderer.messages()).containsIgnoringCase("Set rollOut.image");
-        renderer.chart(image + "\ndefaults: '0.5'", ONLINE);
-        renderer.chart(image + "\ndefaults: '0.5'", "--set=rollOut.image=ratis-kv:0.5.0");
-    }
-
     @Test
     void hooks_that_are_applied_as_ordinary_jobs_make_kubernetes_refuse_a_change() throws Exception {
         assertThat(hookPod("settings: {http.console: full}"))

@@ -34,9 +34,7 @@ class ChartAccessTest {
                 .isEqualTo(find(before, "StatefulSet/kv").path("spec"));
         JsonNode files = find(after, "ConfigMap/kv-apply-file").path("data");
         String file = files.fieldNames().next();
-        assertThat(files.path(file).asText())
-                .startsWith("defaults: \"0.7\"\n")
-                .contains("\n  orders: {read: [orders/*]}\n");
+        assertThat(files.path(file).asText()).startsWith("roles:\n").contains("\n  orders: {read: [orders/*]}\n");
         String rollOut = find(after, "StatefulSet/kv")
                 .at("/metadata/annotations/ratis-kv~1roll-out")
                 .asText();
@@ -118,15 +116,12 @@ class ChartAccessTest {
         assertThat(new Renderer(directory).notes(values)).contains("valueFrom");
     }
 
-    @ParameterizedTest
-    @CsvSource({"0.6, web", "0.7, 'web,kv.shop.svc'"})
-    void an_audience_in_the_settings_replaces_that_of_the_chart_only_with_earlier_defaults(
-            String defaults, String accepted) throws Exception {
-        String values = example("Install", 1).replaceFirst("defaults: .*", "defaults: " + defaults)
-                + "settings: {security.jwt.audience: web}";
+    @Test
+    void an_audience_in_the_settings_adds_to_that_of_the_chart() throws Exception {
+        String values = example("Install", 1) + "settings: {security.jwt.audience: web}";
 
         assertThat(find(new Renderer(directory).chart(values), "StatefulSet/kv").toString())
-                .contains("JWT_AUDIENCE\",\"value\":\"" + accepted + "\"");
+                .contains("JWT_AUDIENCE\",\"value\":\"web,kv.shop.svc\"");
     }
 
     private static String example(String heading, int number) throws IOException {

@@ -42,6 +42,8 @@ class ChartAndKustomizeTest {
             // The chart names the gateway's port by number, because it can move.
             "/(targetPort|port)=(gateway|2379)$",
             "/labels/ratis-kv/gateway=",
+            // The chart leaves the architecture to its values.
+            "/nodeSelector/kubernetes.io/arch=amd64$",
             // Defaults.
             "/volumeClaimTemplates/0/(apiVersion|kind)=",
             "^Deployment/.*/fsGroupChangePolicy="));
@@ -89,7 +91,7 @@ class ChartAndKustomizeTest {
     @Test
     void the_renderer_of_the_other_tests_agrees_with_kustomize() throws Exception {
         List<String> directories = Stream.of(
-                        "assigned-user", "security", "service-monitor", "archive", "backup", "gateway")
+                        "assigned-user", "security", "service-monitor", "archive", "backup-job", "gateway")
                 .map(component -> "components/" + component)
                 .toList();
         List<ObjectNode> real = new Renderer(directory)
@@ -105,7 +107,7 @@ class ChartAndKustomizeTest {
     @Test
     void components_render_without_the_members() throws Exception {
         assertThat(new Renderer(directory)
-                        .kustomization("components: [ROOT/components/backup, ROOT/components/archive,"
+                        .kustomization("components: [ROOT/components/backup-job, ROOT/components/archive,"
                                 + " ROOT/components/service-monitor]"))
                 .map(Overlay::id)
                 .contains("CronJob/kv-backup", "Deployment/kv-archiver", "ServiceMonitor/kv");
@@ -123,9 +125,11 @@ class ChartAndKustomizeTest {
                 """.replace(
                         "ROOT", base.relativize(Overlay.KUSTOMIZE.toRealPath()).toString()));
 
-        assertThat(Normalized.lines(new Renderer(directory)
-                        .kustomization(
-                                "resources: [../base]\ncomponents: [ROOT/components/backup, ROOT/components/gateway]")))
+        assertThat(
+                        Normalized.lines(
+                                new Renderer(directory)
+                                        .kustomization(
+                                                "resources: [../base]\ncomponents: [ROOT/components/backup-job, ROOT/components/gateway]")))
                 .anyMatch(line -> line.startsWith("CronJob") && line.endsWith("=backup-tls"))
                 .contains("StatefulSet/kv/metadata/annotations/ratis-kv/transport=tls");
     }

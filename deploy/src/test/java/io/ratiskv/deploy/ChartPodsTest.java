@@ -37,11 +37,10 @@ class ChartPodsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            defaults: "0.5"                           | amd64
-            defaults: "0.6"                           | any
+            nodeSelector: {}                          | any
             nodeSelector: {kubernetes.io/arch: arm64} | arm64
             """)
-    void pods_select_amd64_nodes_unless_the_values_say_otherwise(String values, String selected) throws Exception {
+    void pods_select_an_architecture_only_if_the_values_name_it(String values, String selected) throws Exception {
         assertThat(render(values).stream().flatMap(object -> pods(object).stream()))
                 .map(pod -> pod.at("/spec/nodeSelector/kubernetes.io~1arch").asText("any"))
                 .containsOnly(selected);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.ratiskv.client.internal.defaults.Defaults;
 import io.ratiskv.protocol.memory.MemoryPlan;
 import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.config.StorageConfig;
@@ -75,7 +74,7 @@ class ChartTest {
         assertThat(pods(objects)).allSatisfy(pod -> {
             assertThat(pod.at("/securityContext/runAsNonRoot").asBoolean()).isTrue();
             assertThat(pod.at("/imagePullSecrets/0/name").asText()).isEqualTo("registry");
-            assertThat(pod.at("/nodeSelector/kubernetes.io~1arch").asText()).isEqualTo("amd64");
+            assertThat(pod.at("/nodeSelector/kubernetes.io~1os").asText()).isEqualTo("linux");
             assertThat(pod.findParents("image"))
                     .allMatch(container -> container
                             .at("/securityContext/readOnlyRootFilesystem")
@@ -106,7 +105,11 @@ class ChartTest {
             apply: {file: access.yaml}                              | the text of a YAML file
             {apply: {file: 'roles: {backup: {}}'}, backup: {enabled: true}} | belongs to the chart
             settings: {cluster.id: other}                           | is derived
-            image: {tag: 0.3.0}                                     | rollOut.image
+            image: {tag: 0.7.0}                                     | rollOut.image
+            rollOut: {image: 'registry:5000/ratis-kv:0.4.1'}        | rollOut.image
+            image: {useGlobalRegistry: false}                       | image.useGlobalRegistry=false
+            image: {useGlobalPullSecrets: false}                    | image.useGlobalPullSecrets=false
+            {defaults: '0.7', image: {tag: 0.8.0}, workers: {a: {args: [sync, run]}}} | chart and the image together
             archive: {enabled: true, target: /tmp/archive}          | archive.target must be
             recovery: {mode: upload}                                | Set clusterId
             recovery: {mode: restore, to: 10m}                      | pattern
@@ -126,20 +129,18 @@ class ChartTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            quoteCharacter = '`',
-            value = {"0.5, 0.5", "'0.5', 0.5", "0.50, 0.5", "0.4, 0.4", "null,", "'',"})
-    void the_defaults_reach_the_workers_and_the_toolbox_and_no_other_pod(String written, String release)
-            throws Exception {
-        assertThat(Normalized.lines(renderer.chart(EVERYTHING + "defaults: " + written)))
-                .filteredOn(line -> line.contains("/KVCTL_DEFAULTS/value="))
-                .containsExactlyElementsOf(
-                        release == null
-                                ? List.of()
-                                : List.of(
-                                        "Deployment/kv-worker-orders/spec/template/spec/containers/worker/env/KVCTL_DEFAULTS/value="
-                                                + release,
-                                        "Pod/kv-toolbox/spec/containers/kvctl/env/KVCTL_DEFAULTS/value=" + release));
+    @ValueSource(
+            strings = {
+                "defaults: 0.4",
+                "defaults: '0.7'",
+                "image: {useGlobalRegistry: true, useGlobalPullSecrets: true}"
+            })
+    void values_that_ask_for_the_only_behavior_change_nothing(String values) throws Exception {
+        // The names of Jobs have a digest of all values.
+        String digest = "-[0-9a-f]{8}\\b";
+
+        assertThat(renderer.chart(EVERYTHING + values).toString().replaceAll(digest, ""))
+                .isEqualTo(renderer.chart(EVERYTHING).toString().replaceAll(digest, ""));
     }
 
     @Test
@@ -149,34 +150,6 @@ class ChartTest {
         assertThat(renderer.notes("memory: " + (smallest - 1) + "Mi")).contains("less than " + smallest + "Mi");
         assertThat(new Renderer(Files.createDirectory(directory.resolve("second"))).notes("memory: " + smallest + "Mi"))
                 .doesNotContain("memory limit");
-    }
-
-    @Test
-    void the_notes_name_only_the_settings_of_workers_that_the_defaults_would_change() throws Exception {
-        assertThat(renderer.notes("""
-                workers:
-                  depot: {args: [link, run]}
-                  sync:
-                    args: [sync, run]
-                    files:
-                      a.yaml: |
-                        follows: {set: {strict: false}, open: {}}
-                        outboxes: {set: {keep-relayed: 2d, require-binding: false}, open: {}}
-                      b.yaml: "{defaults: '0.5', follows: {chosen: {}}}"
-                      other.txt: "not: [yaml"
-                """))
-                .contains(
-                        "would change outboxes.open.keep-relayed, outboxes.open.require-binding, follows.open.strict in");
-    }
-
-    @Test
-    void the_chart_accepts_the_defaults_of_the_same_releases_as_kvctl() {
-        assertThat(Overlay.read(Path.of("helm/ratis-kv/values.schema.json"))
-                        .get(0)
-                        .at("/properties/defaults/anyOf/0/enum"))
-                .filteredOn(release -> !release.asText().isEmpty())
-                .extracting(JsonNode::asText)
-                .isEqualTo(Defaults.RELEASES);
     }
 
     @Test

@@ -12,7 +12,7 @@ class ComponentOrderTest {
     private static final List<String> COMPONENTS = List.of(
             "archive",
             "assigned-user",
-            "backup",
+            "backup-job",
             "cert-manager",
             "gateway",
             "restore",
@@ -34,9 +34,9 @@ class ComponentOrderTest {
 
     @Test
     void the_components_that_follow_security_use_tls() {
-        assertThat(render(List.of("security", "backup", "archive", "gateway", "service-monitor")))
+        assertThat(render(List.of("security", "backup-job", "archive", "gateway", "service-monitor")))
                 .containsExactlyElementsOf(
-                        render(List.of("service-monitor", "gateway", "archive", "backup", "security")))
+                        render(List.of("service-monitor", "gateway", "archive", "backup-job", "security")))
                 .contains("ServiceMonitor/kv/spec/endpoints/0/scheme=https")
                 .anyMatch(line -> line.startsWith("CronJob") && line.endsWith("=backup-tls"));
     }

@@ -35,8 +35,8 @@ class ManifestReferencesTest {
                 "overlays/three components/gateway components/service-monitor",
                 "overlays/three components/gateway components/service-monitor components/security",
                 "overlays/three components/archive components/service-monitor components/security",
-                "overlays/three components/backup components/service-monitor",
-                "overlays/three components/backup components/service-monitor components/security components/cert-manager"
+                "overlays/three components/backup-job components/service-monitor",
+                "overlays/three components/backup-job components/service-monitor components/security components/cert-manager"
             })
     void names_are_valid_and_references_resolve(String overlays) {
         assertThat(faults(Overlay.render(overlays.split(" ")))).isEmpty();

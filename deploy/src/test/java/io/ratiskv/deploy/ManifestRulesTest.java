@@ -141,7 +141,7 @@ class ManifestRulesTest {
 
     @Test
     void backup_jobs_do_not_overlap_and_use_the_cluster_id_and_image_of_the_members() {
-        JsonNode job = Overlay.render("overlays/three", "components/backup").stream()
+        JsonNode job = Overlay.render("overlays/three", "components/backup-job").stream()
                 .filter(object -> object.path("kind").asText().equals("CronJob"))
                 .findFirst()
                 .orElseThrow();
@@ -164,23 +164,19 @@ class ManifestRulesTest {
 
         assertThat(objects).extracting(Overlay::id).noneMatch(id -> id.startsWith("PersistentVolumeClaim"));
         assertThat(objects.toString()).contains("\"claimName\":" + claim.at("/metadata/name"));
+        assertThat(claim.at("/metadata/annotations").toString())
+                .contains("Prune=false,Delete=false", "fluxcd.io/prune\":\"disabled");
         assertThat(Quantity.getAmountInBytes(size).longValueExact())
                 .isGreaterThanOrEqualTo((kept + 2) * defaultConfig().get(StorageConfig.QUOTA_BYTES));
     }
 
     @Test
-    void an_existing_overlay_keeps_its_backup_claim_which_no_gitops_tool_prunes() {
-        assertThat(Overlay.render("overlays/three", "components/backup"))
-                .filteredOn(object -> Overlay.id(object).equals("PersistentVolumeClaim/kv-backups"))
-                .singleElement()
-                .satisfies(claim -> assertThat(claim.at("/metadata/annotations").toString())
-                        .contains("Prune=false,Delete=false", "fluxcd.io/prune\":\"disabled"));
-    }
-
-    @Test
     void every_pod_selects_the_architecture_of_the_image_and_can_leave_its_user_to_the_platform() {
         assertThat(Overlay.render(
-                                "overlays/three", "components/assigned-user", "components/backup", "components/archive")
+                                "overlays/three",
+                                "components/assigned-user",
+                                "components/backup-job",
+                                "components/archive")
                         .stream()
                         .flatMap(object -> object.findParents("containers").stream()))
                 .hasSize(3)

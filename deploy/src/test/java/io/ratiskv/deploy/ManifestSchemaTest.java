@@ -22,7 +22,7 @@ class ManifestSchemaTest {
                 "overlays/three",
                 "overlays/five",
                 "overlays/three components/service-monitor",
-                "overlays/three components/backup",
+                "overlays/three components/backup-job",
                 "overlays/three components/archive",
                 "overlays/three components/gateway components/securing components/second-gateway"
             })

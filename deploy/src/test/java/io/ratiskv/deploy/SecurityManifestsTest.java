@@ -17,7 +17,7 @@ class SecurityManifestsTest {
     private static final String[] ALL = {
         "overlays/three",
         "components/archive",
-        "components/backup",
+        "components/backup-job",
         "components/service-monitor",
         "components/security",
         "components/cert-manager"
@@ -79,7 +79,7 @@ class SecurityManifestsTest {
                 "overlays/three",
                 "components/gateway",
                 "components/archive",
-                "components/backup",
+                "components/backup-job",
                 "components/service-monitor");
         List<ObjectNode> before = Overlay.render(plain.toArray(String[]::new));
         List<ObjectNode> during = Overlay.render(

@@ -22,11 +22,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the chart as a dependency of another. A stand-in for the API server answers its lookups. */
 @Tag("extended")
 class SubchartTest {
-    private static final String BOTH = "{My_Store: {defaults: '0.5'}, orders: {defaults: 0.6, enabled: true}}";
+    private static final String BOTH =
+            "{My_Store: {distinctNames: true}, orders: {distinctNames: true, enabled: true}}";
+    private static final String BOTH_BY_DEFAULTS = "{My_Store: {defaults: '0.5'}, orders: {defaults: 0.6}}";
     private static final String FIRST_KEEPS_ITS_NAME =
             "{My_Store: {defaults: '0.5', distinctNames: false}, orders: {defaults: '0.5'}}";
     private static final Map<String, String> GROUPS = Map.of(
@@ -69,35 +74,46 @@ class SubchartTest {
         assertThat(ids(parent.chart(BOTH, cluster(List.of("kv-my-store", "kv-orders"), "none"))))
                 .doesNotHaveDuplicates()
                 .contains("StatefulSet/kv-my-store", "StatefulSet/kv-orders");
-        assertThat(parent.messages()).doesNotContain("WARNING");
     }
 
     @Test
     void stores_whose_objects_would_have_the_same_name_are_refused() throws Exception {
-        assertThat(parent.refusal("{}")).contains("My_Store and orders would all be named kv");
-        assertThat(parent.refusal("orders: {fullnameOverride: kv-headless}")).contains("and of an object");
+        assertThat(parent.refusal("{My_Store: {distinctNames: false}, orders: {distinctNames: false}}"))
+                .contains("My_Store and orders would all be named kv");
+        assertThat(parent.refusal("{My_Store: {distinctNames: false}, orders: {fullnameOverride: kv-headless}}"))
+                .contains("and of an object");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            distinctNames: true                   | kv-orders
+            distinctNames: false                  | kv
+            fullnameOverride: depot               | depot
+            defaults: '0.4'                       | kv
+            defaults: 0.5                         | kv-orders
+            defaults: '0.7'                       | kv-orders
+            defaults: '0.7', distinctNames: false | kv
+            defaults: 0.4, distinctNames: true    | kv-orders
+            """)
+    void a_subchart_has_the_name_that_release_0_8_gave_it(String values, String name) throws Exception {
+        assertThat(ids(Renderer.ofParent(directory, "orders").chart("orders: {" + values + "}")))
+                .filteredOn(id -> id.startsWith("StatefulSet/"))
+                .containsExactly("StatefulSet/" + name);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{}", "orders: {defaults: '', distinctNames: null}"})
+    void a_subchart_whose_values_do_not_settle_its_name_is_refused(String values) throws Exception {
+        assertThat(Renderer.ofParent(directory, "orders").refusal(values))
+                .contains("distinctNames=true", "kv-orders", "distinctNames=false");
     }
 
     @Test
-    void without_the_defaults_a_subchart_renders_the_objects_of_a_direct_installation_and_warns() throws Exception {
-        Renderer single = Renderer.ofParent(directory, "ratis-kv");
-        List<ObjectNode> objects = single.chart("global: {imageRegistry: mirror.io, imagePullSecrets: [a]}");
-
-        assertThat(single.messages())
-                .contains(
-                        "WARNING",
-                        "distinctNames=false",
-                        "true if it is named kv-ratis-kv",
-                        "ignores global.imageRegistry");
-        assertThat(ids(objects)).contains("StatefulSet/kv").noneMatch(id -> id.contains("warning"));
-        assertThat(objects.toString()).doesNotContain("mirror.io", "imagePullSecrets", "FORMER_MEMBERS");
-    }
-
-    @Test
-    void the_defaults_do_not_replace_an_existing_store_with_an_empty_one() throws Exception {
+    void an_existing_store_is_not_replaced_with_an_empty_one() throws Exception {
         assertThat(parent.refusal(BOTH, cluster(List.of("kv"), "none"))).contains("Set fullnameOverride=kv ");
-        assertThat(parent.refusal(BOTH, cluster(List.of(), "data-kv-0"))).contains("The volume data-kv-0 exists");
-        assertThat(Normalized.lines(parent.chart(BOTH)))
+        assertThat(parent.refusal(BOTH_BY_DEFAULTS, cluster(List.of(), "data-kv-0")))
+                .contains("The volume data-kv-0 exists");
+        assertThat(Normalized.lines(parent.chart(BOTH_BY_DEFAULTS)))
                 .contains("StatefulSet/kv-orders/spec/template/spec/containers/kv/env/FORMER_MEMBERS"
                         + "/valueFrom/configMapKeyRef/name=kv-members");
     }
@@ -115,7 +131,7 @@ class SubchartTest {
         List<ObjectNode> objects = Renderer.ofParent(directory, "store").chart("""
                 global: {imageRegistry: mirror.io/all, imagePullSecrets: [a, {name: b}], other: 1}
                 store:
-                  defaults: "0.5"
+                  distinctNames: true
                   toolbox: {enabled: true}
                   image: {repository: "old.io:5000/team/kv", tag: "1", pullSecrets: [a]}
                 """);
@@ -132,17 +148,17 @@ class SubchartTest {
         Renderer single = Renderer.ofParent(directory, "orders");
         single.define("{{ define \"ratis-kv.name\" }}{{ .Values.fullnameOverride | default .Release.Name }}{{ end }}");
 
-        assertThat(single.refusal("orders: {defaults: '0.5'}")).contains("the same version");
+        assertThat(single.refusal("orders: {distinctNames: true}")).contains("the same version");
     }
 
     @Test
     void the_global_values_can_be_null_or_have_a_single_pull_secret() throws Exception {
         Renderer direct = new Renderer(directory);
 
-        assertThat(direct.chart("{defaults: '0.5', global: {imagePullSecrets: a}}"))
+        assertThat(direct.chart("global: {imagePullSecrets: a}"))
                 .asString()
                 .contains("\"imagePullSecrets\":[{\"name\":\"a\"}]");
-        assertThat(direct.chart("defaults: '0.5'", "--set=global=null")).isNotEmpty();
+        assertThat(direct.chart("{}", "--set=global=null")).isNotEmpty();
     }
 
     /** Returns the options for an upgrade in a namespace that has these stores of the release, and this claim. */

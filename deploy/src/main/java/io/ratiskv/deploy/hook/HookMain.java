@@ -57,7 +57,6 @@ public final class HookMain {
         switch (command) {
             case "prepare" -> new Preparation(release, KubernetesApi.inPod(release), clusters, poller).run();
             case "roll-out" -> new RollOut(release, KubernetesApi.inPod(release), clusters, poller).run();
-            // Not an argument of roll-out, which the image of release 0.4 would ignore.
             case "roll-out-applied" -> {
                 if (args.size() != 2) {
                     return usage();
