@@ -25,24 +25,6 @@ class DocsTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Path MANUAL = ROOT.resolve("docs");
 
-    /** Pages that only lead to others. Messages or alerts of released versions name them. */
-    private static final Set<String> FORWARDING = Set.of(
-            "benchmarking.md",
-            "compatibility.md",
-            "configuration.md",
-            "gateway-operations.md",
-            "install.md",
-            "links.md",
-            "operations.md",
-            "performance.md",
-            "planning.md",
-            "rabbitmq.md",
-            "ratis.md",
-            "runbook-alerts.md",
-            "security.md",
-            "sync-operations.md",
-            "transaction-recovery.md");
-
     private static final Pattern CITED_PAGE = Pattern.compile("\\bdocs/([a-z0-9/-]+\\.md)");
     private static final Pattern TEST_NAME = Pattern.compile("`([A-Z][a-z]\\w*(?:Test|IT))`");
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]*)(?:#([^)]*))?\\)");
@@ -110,10 +92,7 @@ class DocsTest {
     @Test
     void the_index_lists_every_page() throws IOException {
         Path index = MANUAL.resolve("README.md");
-        List<Path> pages = manual().stream()
-                .filter(page -> !page.equals(index)
-                        && !FORWARDING.contains(MANUAL.relativize(page).toString()))
-                .toList();
+        List<Path> pages = manual().stream().filter(page -> !page.equals(index)).toList();
 
         // The reading path above the first section is not part of the navigation.
         String sections = text(index).split("\n## ", 2)[1];
@@ -121,14 +100,7 @@ class DocsTest {
     }
 
     @Test
-    void the_pages_that_released_messages_and_alerts_name_exist() {
-        assertThat(FORWARDING)
-                .allSatisfy(page -> assertThat(MANUAL.resolve(page)).isRegularFile());
-        assertThat(MANUAL.resolve("alerts.md")).isRegularFile();
-    }
-
-    @Test
-    void every_page_that_a_source_file_names_exists_and_is_not_a_forwarding_page() throws IOException {
+    void every_page_that_a_source_file_names_exists() throws IOException {
         Set<String> outdated = new TreeSet<>();
         try (Stream<Path> files = sourcesIn(ROOT)) {
             for (Path file : files.filter(DocsTest::isSource).toList()) {
@@ -136,7 +108,7 @@ class DocsTest {
                         .matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
                         .results()
                         .map(found -> found.group(1))
-                        .filter(page -> !Files.exists(MANUAL.resolve(page)) || FORWARDING.contains(page))
+                        .filter(page -> !Files.exists(MANUAL.resolve(page)))
                         .forEach(page -> outdated.add(ROOT.relativize(file) + " names " + page));
             }
         }
