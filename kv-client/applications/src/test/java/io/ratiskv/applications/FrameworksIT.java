@@ -9,13 +9,13 @@ import static org.jooq.impl.DSL.field;
 import static org.jooq.impl.DSL.groupConcat;
 import static org.jooq.impl.DSL.table;
 
-import com.zaxxer.hikari.HikariDataSource;
 import io.ratiskv.client.Message;
 import io.ratiskv.spring.KvOutbox;
 import io.ratiskv.spring.KvTemplate;
 import io.ratiskv.spring.KvTransactional;
 import io.ratiskv.testing.database.DatabaseServer;
-import io.ratiskv.transactions.Transactions;
+import io.ratiskv.transactions.JtaTransactions;
+import io.ratiskv.transactions.RolledBackException;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
@@ -32,7 +32,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.sql.DataSource;
@@ -69,25 +68,21 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
-import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.SimpleJdbcInsert;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
-import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.NestedTransactionNotSupportedException;
 import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * One application on JPA, MyBatis, jOOQ and JDBC, in global transactions on each database. Its pool has the default
@@ -95,10 +90,8 @@ import org.springframework.transaction.support.TransactionTemplate;
  */
 @ParameterizedClass
 @MethodSource(Engine.SELECTED)
-@SuppressWarnings("deprecation") // the deprecated mode must keep working
 @Tag("shortened")
 class FrameworksIT extends SharedCluster {
-    private static final String JDBC = "jdbc";
     private static final String NOTES = "note";
     private static final Table<?> NOTE = table(NOTES);
 
@@ -212,7 +205,7 @@ class FrameworksIT extends SharedCluster {
         int count();
     }
 
-    /** Runs work in each kind of transaction. Those that do not name a manager use Boot's, which is JPA's. */
+    /** Runs work in each kind of transaction. */
     static class Boundaries {
         @KvTransactional(timeout = "10m")
         public void global(Runnable work) {
@@ -256,34 +249,18 @@ class FrameworksIT extends SharedCluster {
         public void serializable(Runnable work) {
             work.run();
         }
-
-        @Transactional(JDBC)
-        public void jdbc(Runnable work) {
-            work.run();
-        }
-
-        @Transactional(transactionManager = JDBC, propagation = Propagation.NESTED)
-        public void nested(Runnable work) {
-            work.run();
-        }
     }
 
     @Configuration
     @EnableAutoConfiguration
     @Import(Boundaries.class)
     static class Shop {
-        @Bean(defaultCandidate = false)
-        JdbcTransactionManager jdbc(DataSource pool) {
-            return new JdbcTransactionManager(pool);
-        }
-
         @Bean
         SqlSessionFactory sessions(DataSource pool) throws Exception {
             SqlSessionFactoryBean factory = new SqlSessionFactoryBean();
             factory.setDataSource(pool);
             SqlSessionFactory sessions = factory.getObject();
             sessions.getConfiguration().addMapper(NoteMapper.class);
-            sessions.getConfiguration().addMapper(CachedMapper.class);
             return sessions;
         }
     }
@@ -314,6 +291,7 @@ class FrameworksIT extends SharedCluster {
                         "--spring.datasource.url=" + url,
                         "--ratis-kv.endpoints=" + String.join(",", cluster.endpoints()),
                         "--ratis-kv.transactions.group=test",
+                        "--ratis-kv.transactions.jta=true",
                         "--ratis-kv.transactions.databases." + name + "=dataSource",
                         "--ratis-kv.outbox.name=" + name,
                         "--ratis-kv.queues[" + engine + "].declare=true");
@@ -358,32 +336,26 @@ class FrameworksIT extends SharedCluster {
         assertThat(ids).doesNotHaveDuplicates();
     }
 
+    /** The batch executor sends the last statement only when the transaction commits. */
     @ParameterizedTest
     @EnumSource
     void mybatis_writes_follow_the_global_outcome_with_each_executor_type(ExecutorType executor) {
-        NoteMapper notes = mapper(executor);
+        SqlSessionTemplate session = new SqlSessionTemplate(shop.getBean(SqlSessionFactory.class), executor);
+        NoteMapper notes = session.getMapper(NoteMapper.class);
 
         assertFollowsOutcome(NOTES, label -> {
             Map<String, Object> draft = new HashMap<>(Map.of("label", "draft"));
-            Map<String, Object> note = new HashMap<>(Map.of("label", label));
-            in.jdbc(() -> {
-                notes.insert(draft);
-                notes.insert(note);
-            });
-            in.local(() -> assertThat(notes.label(((Number) requireNonNull(note.get("id"))).longValue()))
-                    .isEqualTo(label));
-            assertThat(sql.update("DELETE FROM note WHERE id = ?", draft.get("id")))
-                    .isOne();
+            in.local(() -> notes.insert(draft));
+            session.flushStatements();
+            long id = ((Number) requireNonNull(draft.get("id"))).longValue();
+            in.local(() -> assertThat(notes.label(id)).isEqualTo("draft"));
+            assertThat(sql.update("DELETE FROM note WHERE id = ?", id)).isOne();
+            notes.insert(new HashMap<>(Map.of("label", label)));
         });
     }
 
     @Test
-    void mybatis_writes_follow_the_global_outcome_without_a_transactional_method() {
-        assertFollowsOutcome(NOTES, label -> mapper(ExecutorType.SIMPLE).insert(new HashMap<>(Map.of("label", label))));
-    }
-
-    @Test
-    void jooq_writes_follow_the_global_outcome_with_returned_keys_batches_and_jooq_transactions() {
+    void jooq_writes_follow_the_global_outcome_with_returned_keys_batches_and_locks() {
         assertFollowsOutcome(NOTES, label -> {
             long id = jooq.insertInto(NOTE)
                     .set(LABEL, "draft")
@@ -394,21 +366,28 @@ class FrameworksIT extends SharedCluster {
                     .bind("draft")
                     .bind("draft")
                     .execute());
-            jooq.transaction(own -> {
-                own.dsl().selectFrom(NOTE).where(ID.eq(id)).forUpdate().fetchSingle();
-                own.dsl().update(NOTE).set(LABEL, label).where(ID.eq(id)).execute();
-            });
-            cancel(
-                    work -> jooq.transaction(own -> work.run()),
-                    () -> jooq.deleteFrom(NOTE).execute());
+            jooq.selectFrom(NOTE).where(ID.eq(id)).forUpdate().fetchSingle();
+            jooq.update(NOTE).set(LABEL, label).where(ID.eq(id)).execute();
             assertThat(jooq.deleteFrom(NOTE).where(LABEL.eq("draft")).execute()).isEqualTo(2);
         });
+    }
+
+    /** Spring Boot runs it with the propagation {@code NESTED}. */
+    @Test
+    void a_jooq_transaction_commits_by_itself_and_is_refused_inside_a_global_one() {
+        jooq.transaction(own -> add("alone"));
+
+        assertThatThrownBy(() -> in.global(() -> jooq.transaction(own -> add("lost"))))
+                .isInstanceOf(NestedTransactionNotSupportedException.class)
+                .hasMessageContaining("use REQUIRED");
+
+        assertThat(labels(NOTES)).containsExactly("alone");
     }
 
     /** On MySQL and MariaDB, jOOQ raises {@code group_concat_max_len} in the same call, also for {@code MULTISET}. */
     @Test
     void jooq_aggregates_with_several_statements_in_one_call() {
-        DataSource source = shop.getBean(Transactions.class)
+        DataSource source = shop.getBean(JtaTransactions.class)
                 .database("multi-" + engine, new DriverManagerDataSource(url + "&allowMultiQueries=true"));
         DSLContext multi = DSL.using(source, jooq.dialect());
 
@@ -423,163 +402,53 @@ class FrameworksIT extends SharedCluster {
     void a_simple_jdbc_insert_that_reads_metadata_follows_the_global_outcome() {
         assertFollowsOutcome(
                 NOTES,
-                label -> in.jdbc(() -> new SimpleJdbcInsert(sql)
+                label -> in.local(() -> new SimpleJdbcInsert(sql)
                         .withTableName(NOTES)
                         .usingGeneratedKeyColumns("id")
                         .executeAndReturnKey(Map.of("label", label))));
     }
 
     @Test
-    void a_failed_local_method_throws_its_usual_exception_and_rolls_back_only_its_own_work() {
-        Runnable duplicate = () -> {
-            add("lost");
-            sql.update("INSERT INTO note (id) SELECT max(id) FROM note");
-        };
+    void a_failed_inner_method_throws_its_usual_exception_and_rolls_back_the_global_transaction() {
+        Runnable duplicate = () -> sql.update("INSERT INTO note (id) SELECT max(id) FROM note");
 
-        assertFollowsOutcome(NOTES, label -> {
-            assertThatThrownBy(() -> in.local(duplicate)).isInstanceOf(DuplicateKeyException.class);
-            in.local(() -> add(label));
-            assertThatThrownBy(() -> in.jdbc(duplicate)).isInstanceOf(DuplicateKeyException.class);
-        });
-    }
-
-    @Test
-    void a_method_that_sets_rollback_only_rolls_back_its_global_transaction() {
-        KvTemplate kv = shop.getBean(KvTemplate.class);
-
-        assertThat(in.declined(() -> {
-                    add("lost");
-                    kv.put("declined", "1");
-                }))
-                .isEqualTo("declined");
         assertThatThrownBy(() -> in.global(() -> {
                     add("lost");
-                    in.declined(() -> {});
+                    assertThatThrownBy(() -> in.local(duplicate)).isInstanceOf(DuplicateKeyException.class);
                 }))
-                .hasMessageContaining("Boundaries.declined was rolled back");
+                .isInstanceOf(RolledBackException.class);
 
         assertThat(labels(NOTES)).isEmpty();
-        assertThat(cluster.client().get("declined")).isEmpty();
     }
 
     @Test
-    void a_failed_local_method_that_wrote_to_the_store_fails_the_global_transaction() {
-        JdbcTransactionManager lazy =
-                new JdbcTransactionManager(new LazyConnectionDataSourceProxy(shop.getBean(DataSource.class)));
-        shop.getAutowireCapableBeanFactory().initializeBean(lazy, "lazy");
-        Consumer<Runnable> withoutConnection =
-                work -> new TransactionTemplate(lazy).executeWithoutResult(s -> work.run());
+    void an_inner_method_that_sets_rollback_only_fails_the_global_transaction() {
+        assertThatThrownBy(() -> in.global(() -> {
+                    add("lost");
+                    assertThat(in.declined(() -> {})).isEqualTo("declined");
+                }))
+                .isInstanceOf(RolledBackException.class);
 
-        for (Consumer<Runnable> method : List.<Consumer<Runnable>>of(in::local, withoutConnection)) {
-            assertThatThrownBy(() -> in.global(() ->
-                            cancel(method, () -> shop.getBean(KvTemplate.class).put("half", "1"))))
-                    .hasMessageContaining("contained a write to the store");
-        }
-
-        assertThat(cluster.client().get("half")).isEmpty();
+        assertThat(labels(NOTES)).isEmpty();
     }
 
     @Test
-    void a_callback_after_a_local_rollback_can_write_to_the_store() {
+    void a_callback_after_a_rollback_can_write_to_the_store() {
         String key = "failed/" + engine;
 
-        in.global(() -> cancel(in::local, () -> {
-            add("lost");
-            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-                @Override
-                public void afterCompletion(int status) {
-                    shop.getBean(KvTemplate.class).put(key, "1");
-                }
-            });
-        }));
+        cancel(
+                in::global,
+                () -> in.local(() -> {
+                    add("lost");
+                    TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void afterCompletion(int status) {
+                            shop.getBean(KvTemplate.class).put(key, "1");
+                        }
+                    });
+                }));
 
         assertThat(cluster.client().get(key)).isPresent();
-    }
-
-    @Test
-    void a_mapper_with_a_cache_can_read_but_not_write() {
-        CachedMapper cached =
-                new SqlSessionTemplate(shop.getBean(SqlSessionFactory.class)).getMapper(CachedMapper.class);
-        cached.insert("outside");
-
-        in.global(() -> assertThat(cached.count()).isOne());
-        assertThatThrownBy(() -> in.global(() -> in.jdbc(() -> cached.insert("lost"))))
-                .hasStackTraceContaining("would change the MyBatis cache");
-
-        assertThat(cached.count()).isOne();
-        assertThat(labels(NOTES)).containsExactly("outside");
-    }
-
-    /** Runs the work with entities and a transaction manager of its own. */
-    private void withEntities(
-            DataSource source,
-            Class<?> entity,
-            Map<String, ?> settings,
-            BiConsumer<EntityManager, Consumer<Runnable>> work) {
-        LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
-        factory.setDataSource(source);
-        factory.setManagedTypes(PersistenceManagedTypes.of(Labeled.class.getName(), entity.getName()));
-        factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
-        factory.setJpaPropertyMap(settings);
-        factory.afterPropertiesSet();
-        try (EntityManagerFactory own = requireNonNull(factory.getObject())) {
-            JpaTransactionManager manager = new JpaTransactionManager(own);
-            shop.getAutowireCapableBeanFactory().initializeBean(manager, "own");
-            work.accept(
-                    SharedEntityManagerCreator.createSharedEntityManager(own),
-                    local -> new TransactionTemplate(manager).executeWithoutResult(status -> local.run()));
-        }
-    }
-
-    @Test
-    @OnBothBoots
-    void an_entity_in_the_second_level_cache_can_be_read_but_not_written() {
-        Map<String, ?> caching = Map.of(
-                "hibernate.cache.region.factory_class",
-                new MapRegions(),
-                "jakarta.persistence.sharedCache.mode",
-                "ALL");
-        add("stored");
-        long id = requireNonNull(outside.queryForObject("SELECT id FROM note", Long.class));
-
-        withEntities(shop.getBean(DataSource.class), Note.class, caching, (cached, local) -> {
-            commitInTwoPhases(() -> local.accept(() -> add(cached.find(Note.class, id).label + " again")));
-            assertThatThrownBy(() -> in.global(() -> local.accept(() -> cached.find(Note.class, id).label = "lost")))
-                    .hasMessageContaining("would change Hibernate's second-level");
-            assertThat(cached.find(Note.class, id).label).isEqualTo("stored");
-        });
-
-        assertThat(labels(NOTES)).containsExactlyInAnyOrder("stored", "stored again");
-    }
-
-    @Test
-    @OnBothBoots
-    void a_table_generator_repeats_no_id_after_a_rollback_even_if_hibernate_acquires_its_connection_late() {
-        Map<String, ?> late = Map.of("hibernate.connection.provider_disables_autocommit", "true");
-        try (HikariDataSource pool = new HikariDataSource()) {
-            pool.setJdbcUrl(url);
-            pool.setAutoCommit(false);
-            pool.setMaximumPoolSize(4);
-            try (Transactions tx = Transactions.of(cluster.client(), "test")) {
-                List<Long> ids = new ArrayList<>();
-                withEntities(
-                        tx.database(engine.name().toLowerCase(Locale.ROOT), pool),
-                        TableNote.class,
-                        late,
-                        (own, local) -> {
-                            for (int i = 0; i < 2; i++) {
-                                cancel(
-                                        work -> tx.run(t -> work.run()),
-                                        () -> local.accept(() -> {
-                                            TableNote note = new TableNote();
-                                            own.persist(note);
-                                            ids.add(note.id());
-                                        }));
-                            }
-                        });
-                assertThat(ids).hasSize(2).doesNotHaveDuplicates();
-            }
-        }
     }
 
     @Test
@@ -593,77 +462,12 @@ class FrameworksIT extends SharedCluster {
     }
 
     @Test
-    void a_read_only_method_cannot_write() {
-        assertFollowsOutcome(NOTES, label -> {
-            assertThatThrownBy(() -> in.readOnly(() -> add("lost"))).isInstanceOf(DataAccessException.class);
-            in.local(() -> add(label));
-            assertThatThrownBy(() -> in.readOnly(() -> add("lost"))).isInstanceOf(DataAccessException.class);
-        });
-    }
-
-    @Test
-    void a_nested_method_rolls_back_to_its_savepoint_or_follows_the_global_outcome() {
-        assertFollowsOutcome(
-                NOTES,
-                label -> in.jdbc(() -> {
-                    cancel(in::nested, () -> add("lost"));
-                    in.nested(() -> add(label));
-                    cancel(in::nested, () -> in.nested(() -> add("lost")));
-                }));
-    }
-
-    @Test
-    @OnBothBoots
-    void requires_new_commits_on_its_own_only_inside_another_method() {
-        cancel(in::global, () -> {
-            in.requiresNew(() -> add("lost"));
-            in.local(() -> {
-                add("lost");
-                in.requiresNew(() -> add("independent"));
-                assertThat(labels(NOTES)).containsExactly("independent");
-            });
-        });
-        commitInTwoPhases(() -> in.local(() -> {
-            add("outer");
-            cancel(in::requiresNew, () -> add("lost"));
-        }));
-
-        assertThat(labels(NOTES)).containsExactlyInAnyOrder("independent", "outer");
-    }
-
-    @Test
-    void the_isolation_level_of_the_first_method_applies_to_its_transaction_only() {
-        boolean byDefault = engine == Engine.POSTGRESQL;
-
-        assertThat(seesConcurrentCommit(in::readCommitted)).isTrue();
-        assertThat(seesConcurrentCommit(in::local)).isEqualTo(byDefault);
-        assertThat(seesConcurrentCommit(in::repeatableRead)).isFalse();
-        assertThat(seesConcurrentCommit(in::local)).isEqualTo(byDefault);
-    }
-
-    @Test
-    void a_stricter_isolation_level_is_possible_only_at_the_first_use_of_the_database() {
-        assertFollowsOutcome(NOTES, label -> {
-            in.serializable(() -> assertThat(sql.queryForObject("SELECT count(*) FROM truck", Long.class))
-                    .isNotNull());
-            in.local(() -> add(label));
-        });
-        assertThatThrownBy(() -> in.global(() -> {
-                    add("lost");
-                    in.serializable(() -> add("lost"));
-                }))
-                .rootCause()
-                .hasMessageContaining("ask for it at first");
-    }
-
-    @Test
     void an_outbox_message_is_sent_only_if_the_global_transaction_commits() {
         String queue = engine.name();
         Consumer<String> send = body ->
                 shop.getBean(KvOutbox.class).send(Message.to(queue).group("all").body(body));
 
         assertFollowsOutcome(NOTES, label -> {
-            cancel(in::jdbc, () -> send.accept("lost"));
             in.local(() -> {
                 add(label);
                 send.accept(label);
@@ -684,7 +488,7 @@ class FrameworksIT extends SharedCluster {
         if (engine == Engine.POSTGRESQL) {
             commitInTwoPhases(byDefault);
         } else {
-            assertThatThrownBy(() -> commitInTwoPhases(byDefault)).hasStackTraceContaining("temporary table");
+            assertThatThrownBy(() -> commitInTwoPhases(byDefault)).hasMessageContaining("HT_vehicle");
             assertThat(labels("vehicle")).containsExactly("new");
 
             LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
@@ -694,14 +498,10 @@ class FrameworksIT extends SharedCluster {
             factory.setJpaPropertyMap(Map.of(
                     "hibernate.query.mutation_strategy",
                     "org.hibernate.query.sqm.mutation.internal.inline.InlineMutationStrategy"));
-            factory.afterPropertiesSet();
-            try (EntityManagerFactory inline = requireNonNull(factory.getObject());
-                    EntityManager own = inline.createEntityManager()) {
-                commitInTwoPhases(() -> {
-                    own.getTransaction().begin();
-                    own.createQuery(update).executeUpdate();
-                    own.getTransaction().commit();
-                });
+            shop.getAutowireCapableBeanFactory().initializeBean(factory, "inline");
+            try (EntityManagerFactory inline = requireNonNull(factory.getObject())) {
+                EntityManager own = SharedEntityManagerCreator.createSharedEntityManager(inline);
+                commitInTwoPhases(() -> own.createQuery(update).executeUpdate());
             }
         }
         assertThat(labels("vehicle")).containsExactly("used");
@@ -736,21 +536,6 @@ class FrameworksIT extends SharedCluster {
                     throw new Cancelled();
                 }))
                 .isInstanceOf(Cancelled.class);
-    }
-
-    private boolean seesConcurrentCommit(Consumer<Runnable> transaction) {
-        List<Long> counts = new ArrayList<>();
-        commitInTwoPhases(() -> transaction.accept(() -> {
-            counts.add(count("concurrent"));
-            outside.update("INSERT INTO note (label) VALUES ('concurrent')");
-            counts.add(count("concurrent"));
-            add("own");
-        }));
-        return counts.get(1) > counts.get(0);
-    }
-
-    private NoteMapper mapper(ExecutorType executor) {
-        return new SqlSessionTemplate(shop.getBean(SqlSessionFactory.class), executor).getMapper(NoteMapper.class);
     }
 
     private void add(String label) {

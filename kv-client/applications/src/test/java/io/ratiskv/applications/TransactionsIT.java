@@ -18,6 +18,7 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.client.QueueInfo;
 import io.ratiskv.spring.KvFeignCapability;
 import io.ratiskv.spring.KvFeignConfiguration;
+import io.ratiskv.spring.KvProperties;
 import io.ratiskv.spring.KvSetupException;
 import io.ratiskv.spring.KvTemplate;
 import io.ratiskv.spring.KvTransactionInterceptor;
@@ -76,10 +77,9 @@ import org.springframework.context.annotation.Import;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DataSourceTransactionManager;
-import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.event.TransactionPhase;
@@ -104,7 +104,6 @@ import reactor.core.scheduler.Schedulers;
  * Two services with a database each, one on JPA and one on JDBC. Their work forms one transaction without any
  * application code for it.
  */
-@SuppressWarnings("deprecation") // the deprecated mode must keep working
 @Tag("shortened")
 class TransactionsIT extends SharedCluster {
 
@@ -399,6 +398,7 @@ class TransactionsIT extends SharedCluster {
                 "--spring.main.banner-mode=off",
                 "--ratis-kv.endpoints=" + String.join(",", cluster.endpoints()),
                 "--ratis-kv.transactions.group=test",
+                "--ratis-kv.transactions.jta=true",
                 "--ratis-kv.transactions.databases." + database + "=dataSource",
                 "--spring.datasource.url=" + postgres.url().replace("/postgres?", "/" + database + "?")));
         arguments.addAll(List.of(more));
@@ -565,7 +565,7 @@ class TransactionsIT extends SharedCluster {
                         "outer", () -> catchThrowable(() -> receipts.add("inner", failWith(new IOException())))))
                 .isInstanceOf(RolledBackException.class);
         assertThatThrownBy(() -> shop.getBean(Audit.class).record(() -> tx.run(t -> {})))
-                .hasMessageContaining("within a @Transactional method");
+                .hasMessageContaining("a global transaction cannot start");
         assertThatThrownBy(() -> receipts.add("unfinished", CompletableFuture::new))
                 .hasMessageContaining("unfinished work");
         assertThat(orders.count()).isEqualTo(before + 2);
@@ -691,15 +691,12 @@ class TransactionsIT extends SharedCluster {
         List<String> told = new ArrayList<>();
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(KvTransactionsAutoConfiguration.class))
+                .withBean(KvProperties.class, () -> shop.getBean(KvProperties.class))
                 .withBean(Transactions.class, () -> Transactions.of(failing, "test"))
-                .withBean(
-                        DataSourceTransactionManager.class,
-                        () -> new DataSourceTransactionManager(new SimpleDriverDataSource()))
+                .withPropertyValues("ratis-kv.transactions.group=test", "ratis-kv.transactions.jta=true")
                 .run(context -> {
                     Transactions global = context.getBean(Transactions.class);
-                    DataSourceTransactionManager manager = context.getBean(DataSourceTransactionManager.class);
-                    manager.setDataSource(global.database(
-                            "shop", shop.getBean(DataSource.class).unwrap(HikariDataSource.class)));
+                    PlatformTransactionManager manager = context.getBean(PlatformTransactionManager.class);
 
                     assertThatThrownBy(() -> global.run(t -> {
                                 new TransactionTemplate(manager).executeWithoutResult(status -> collect("x", told));
@@ -755,10 +752,7 @@ class TransactionsIT extends SharedCluster {
         await().untilAsserted(() -> assertThat(prepared()).isZero());
         assertThat(left("apple") + left("pear")).isEqualTo(2);
 
-        tx.run(t -> {
-            t.awaitAll();
-            Mono.when(taken("apple"), taken("pear")).block();
-        });
+        tx.run(t -> Mono.when(taken("apple"), taken("pear")).block());
         assertThat(left("apple") + left("pear")).isZero();
 
         assertThatThrownBy(() -> tx.run(t -> {
