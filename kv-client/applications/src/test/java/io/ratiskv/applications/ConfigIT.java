@@ -464,8 +464,10 @@ class ConfigIT extends SharedCluster {
     }
 
     private void run(List<Class<?>> more, String... arguments) {
-        application =
-                builder(more).properties("ratis-kv.endpoints=" + endpoints()).run(arguments);
+        // The validation of each change must accept a retired property, as the startup does.
+        application = builder(more)
+                .properties("ratis-kv.endpoints=" + endpoints(), "ratis-kv.defaults=0.7")
+                .run(arguments);
     }
 
     private SpringApplicationBuilder builder(List<Class<?>> more) {

@@ -4,15 +4,15 @@ import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.ratiskv.client.Codec;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Range;
+import io.ratiskv.client.Transaction;
 import io.ratiskv.spring.KvAutoConfiguration;
+import io.ratiskv.spring.KvListener;
 import io.ratiskv.spring.KvTemplate;
 import io.ratiskv.spring.KvTransactional;
 import io.ratiskv.spring.KvTransactionsAutoConfiguration;
@@ -27,7 +27,6 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
@@ -54,14 +53,11 @@ class DualWritesIT extends SharedCluster {
             .participant("stock", step -> {}, step -> {}, step -> {})
             .build();
 
-    private final ApplicationContextRunner earlier = new ApplicationContextRunner()
+    private final ApplicationContextRunner withoutGroup = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(KvAutoConfiguration.class, KvTransactionsAutoConfiguration.class))
-            .withUserConfiguration(Methods.class)
-            .withPropertyValues(
-                    "ratis-kv.endpoints=" + String.join(",", cluster.endpoints()),
-                    "ratis-kv.transactions.group=shop",
-                    "ratis-kv.transactions.jta=true");
-    private final ApplicationContextRunner refusing = earlier.withPropertyValues("ratis-kv.defaults=0.5");
+            .withPropertyValues("ratis-kv.endpoints=" + String.join(",", cluster.endpoints()));
+    private final ApplicationContextRunner application =
+            withoutGroup.withUserConfiguration(Methods.class).withPropertyValues("ratis-kv.transactions.group=shop");
 
     record Committed(Runnable work) {}
 
@@ -117,73 +113,78 @@ class DualWritesIT extends SharedCluster {
         protected void doRollback(DefaultTransactionStatus status) {}
     }
 
+    @EnableTransactionManagement
+    static class Points {
+        private final KvTemplate kv;
+
+        Points(KvTemplate kv) {
+            this.kv = kv;
+        }
+
+        @KvListener(queue = "points", declare = true)
+        @Transactional
+        public void award(String customer, Transaction acknowledgement) {
+            kv.in(acknowledgement)
+                    .put("points/" + customer, kv.get("rate", String.class).orElseThrow());
+            afterCommit(() -> kv.put("notified/" + customer, "yes"));
+        }
+    }
+
+    /** Without a group, {@code transactions.jta=true} leaves the application's own manager in place. */
     @Test
-    void without_the_defaults_a_dual_write_commits_and_each_call_site_is_logged_once() {
-        earlier.run(context -> {
-            KvTemplate kv = context.getBean(KvTemplate.class);
-            Sagas sagas = context.getBean(Sagas.class);
-            Methods methods = context.getBean(Methods.class);
-            Logger logger = (Logger) LoggerFactory.getLogger("io.ratiskv.spring.DualWrites");
-            ListAppender<ILoggingEvent> log = new ListAppender<>();
-            log.start();
-            logger.addAppender(log);
-            try {
-                for (String id : List.of("logged-1", "logged-2")) {
-                    methods.local(() -> kv.put(id, "a"));
-                    methods.local(() -> kv.put(id, "b"));
-                    methods.local(() -> kv.separately().put(id, "c"));
-                    cancelGlobal(methods, () -> sagas.start(BUY, id, ""));
-                    assertThat(kv.get(id, String.class)).contains("c");
-                    assertThat(sagas.status(id).id()).isEqualTo(id);
-                }
-            } finally {
-                logger.detachAppender(log);
-            }
-            assertThat(log.list)
-                    .extracting(ILoggingEvent::getFormattedMessage)
-                    .allSatisfy(line -> assertThat(line)
-                            .contains(" at " + DualWritesIT.class.getName(), "KvOutbox", "separately()"))
-                    .extracting(line -> line.substring(0, line.indexOf(' ')))
-                    .containsExactly("KvTemplate.put", "KvTemplate.put", "Sagas.start");
-        });
+    void without_a_group_only_a_write_that_would_survive_the_rollback_is_refused() {
+        withoutGroup
+                .withPropertyValues("ratis-kv.transactions.jta=true")
+                .withBean("transactionManager", OtherManager.class)
+                .withUserConfiguration(Points.class)
+                .run(context -> {
+                    KvTemplate kv = context.getBean(KvTemplate.class);
+                    kv.put("rate", "3");
+                    kv.send("points", "ann");
+
+                    await().until(() -> kv.get("points/ann", String.class).isPresent());
+                    assertThat(kv.get("notified/ann", String.class)).contains("yes");
+                    assertRefused(() -> inOtherManager(() -> kv.put("rate", "4")));
+                    assertThat(context)
+                            .getBean(PlatformTransactionManager.class)
+                            .isInstanceOf(OtherManager.class);
+                });
     }
 
     @Test
     void every_write_in_an_ordinary_transaction_is_refused_before_any_effect(KvClient db) {
         db.queues().declare(QueueSpec.of("refused"));
-        earlier.withPropertyValues("ratis-kv.transactions.refuse-dual-writes=true")
-                .run(context -> {
-                    KvTemplate kv = context.getBean(KvTemplate.class);
-                    Sagas sagas = context.getBean(Sagas.class);
-                    Methods methods = context.getBean(Methods.class);
-                    List<Runnable> writes = List.of(
-                            () -> kv.put("refused/1", "1"),
-                            () -> kv.put("refused/2", "1", TIMEOUT),
-                            () -> kv.add("refused/3", 1),
-                            () -> kv.delete("refused/4"),
-                            () -> kv.send("refused", "1"),
-                            () -> sagas.start(BUY, "refused", ""),
-                            () -> sagas.signal("refused", "paid", ""),
-                            () -> sagas.retry("refused"),
-                            () -> sagas.retryStuck(saga -> true),
-                            () -> sagas.stop("refused"),
-                            () -> sagas.skip("refused"),
-                            () -> sagas.compensate("refused"),
-                            () -> sagas.end("refused", SagaStatus.Phase.DONE));
-                    for (Runnable write : writes) {
-                        assertRefused(() -> methods.local(write));
-                        assertRefused(() -> inOtherManager(write));
-                    }
-                    assertThat(kv.page(Range.prefix("refused/"), String.class).items())
-                            .isEmpty();
-                    assertThat(db.queues().peek("refused", 0, 1)).isEmpty();
-                    assertThatThrownBy(() -> sagas.status("refused")).isInstanceOf(UnknownSagaException.class);
-                });
+        application.run(context -> {
+            KvTemplate kv = context.getBean(KvTemplate.class);
+            Sagas sagas = context.getBean(Sagas.class);
+            Methods methods = context.getBean(Methods.class);
+            List<Runnable> writes = List.of(
+                    () -> kv.put("refused/1", "1"),
+                    () -> kv.put("refused/2", "1", TIMEOUT),
+                    () -> kv.add("refused/3", 1),
+                    () -> kv.delete("refused/4"),
+                    () -> kv.send("refused", "1"),
+                    () -> sagas.start(BUY, "refused", ""),
+                    () -> sagas.signal("refused", "paid", ""),
+                    () -> sagas.retry("refused"),
+                    () -> sagas.retryStuck(saga -> true),
+                    () -> sagas.stop("refused"),
+                    () -> sagas.skip("refused"),
+                    () -> sagas.compensate("refused"),
+                    () -> sagas.end("refused", SagaStatus.Phase.DONE));
+            for (Runnable write : writes) {
+                assertRefused(() -> methods.local(write));
+                assertRefused(() -> inOtherManager(write));
+            }
+            assertThat(kv.page(Range.prefix("refused/"), String.class).items()).isEmpty();
+            assertThat(db.queues().peek("refused", 0, 1)).isEmpty();
+            assertThatThrownBy(() -> sagas.status("refused")).isInstanceOf(UnknownSagaException.class);
+        });
     }
 
     @Test
     void a_write_that_no_rollback_can_contradict_or_that_asks_for_a_separate_commit_is_permitted(KvClient db) {
-        refusing.run(context -> {
+        application.run(context -> {
             KvTemplate kv = context.getBean(KvTemplate.class);
             Methods methods = context.getBean(Methods.class);
             Transactions transactions = context.getBean(Transactions.class);
@@ -212,7 +213,7 @@ class DualWritesIT extends SharedCluster {
 
     @Test
     void a_start_joins_the_root_of_a_global_transaction_and_can_be_awaited_after_the_commit() {
-        refusing.withBean("buy", Saga.class, () -> BUY).run(context -> {
+        application.withBean("buy", Saga.class, () -> BUY).run(context -> {
             Sagas sagas = context.getBean(Sagas.class);
             Methods methods = context.getBean(Methods.class);
             Transactions transactions = context.getBean(Transactions.class);
@@ -271,7 +272,7 @@ class DualWritesIT extends SharedCluster {
 
     @Test
     void in_the_transaction_of_a_test_only_the_writes_of_a_transactional_method_are_refused() {
-        refusing.run(context -> {
+        application.run(context -> {
             KvTemplate kv = context.getBean(KvTemplate.class);
             Methods methods = context.getBean(Methods.class);
             TestContextManager tests = new TestContextManager(Managed.class);

@@ -203,7 +203,6 @@ class JtaIT extends SharedCluster {
                     "--spring.datasource.url=" + url,
                     "--ratis-kv.endpoints=" + String.join(",", store.endpoints()),
                     "--ratis-kv.transactions.group=test",
-                    "--ratis-kv.transactions.jta=true",
                     "--ratis-kv.transactions.databases." + name + "=dataSource",
                     "--ratis-kv.cache.prefix=cache/" + name + "/",
                     "--ratis-kv.cache.timeout=1m",

@@ -4,13 +4,11 @@ import static io.ratiskv.applications.FrameworksIT.cancel;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.applications.FrameworksIT.Boundaries;
 import io.ratiskv.applications.FrameworksIT.TableNote;
 import io.ratiskv.applications.FrameworksIT.Vehicle;
 import io.ratiskv.applications.JtaIT.Service;
-import io.ratiskv.client.internal.defaults.Defaults;
 import io.ratiskv.spring.KvAutoConfiguration;
 import io.ratiskv.spring.KvSetupException;
 import io.ratiskv.spring.KvTemplate;
@@ -21,7 +19,6 @@ import io.ratiskv.spring.internal.frameworks.FrameworkName;
 import io.ratiskv.testing.database.PostgresServer;
 import io.ratiskv.transactions.TransactionHeaders;
 import io.ratiskv.transactions.Transactions;
-import io.ratiskv.transactions.internal.http.CallTarget;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.servlet.Filter;
@@ -42,9 +39,6 @@ import org.hibernate.engine.transaction.jta.platform.internal.NoJtaPlatform;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -83,7 +77,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.web.client.RestClient;
 
-/** What an application on the JTA manager needs, and which configurations are refused. */
+/** What an application with global transactions needs, and which configurations are refused. */
 class JtaSetupIT extends SharedCluster {
     private static final String DATABASES = "ratis-kv.transactions.databases.";
     private static final Map<String, String> WITHOUT_METADATA = Map.of(
@@ -99,8 +93,7 @@ class JtaSetupIT extends SharedCluster {
             .withConfiguration(AutoConfigurations.of(KvAutoConfiguration.class, KvTransactionsAutoConfiguration.class))
             .withPropertyValues("ratis-kv.endpoints=" + String.join(",", cluster.endpoints()));
 
-    private final ApplicationContextRunner application =
-            starter.withPropertyValues("ratis-kv.transactions.group=test", "ratis-kv.transactions.jta=true");
+    private final ApplicationContextRunner application = starter.withPropertyValues("ratis-kv.transactions.group=test");
 
     @EnableTransactionManagement
     @Import(Boundaries.class)
@@ -164,7 +157,7 @@ class JtaSetupIT extends SharedCluster {
     @SpringBootTest(
             classes = Garage.class,
             webEnvironment = SpringBootTest.WebEnvironment.NONE,
-            properties = {"ratis-kv.defaults=0.5", "ratis-kv.transactions.group=test", DATABASES + "garage=dataSource"})
+            properties = {"ratis-kv.transactions.group=test", DATABASES + "garage=dataSource"})
     @DirtiesContext
     static class OnH2 {
         @Transactional
@@ -284,28 +277,11 @@ class JtaSetupIT extends SharedCluster {
                 "register each of its targets");
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "true, defaults=0.5 transactions.group=test",
-        "true, defaults=0.4 transactions.group=test transactions.jta=true",
-        "false, defaults=0.5 transactions.group=test transactions.jta=false",
-        "false, defaults=0.4 transactions.group=test",
-        "false, defaults=0.5"
-    })
-    void the_defaults_select_the_manager_only_for_global_transactions(boolean usesJta, String settings) {
-        starter.withPropertyValues(
-                        Stream.of(settings.split(" ")).map("ratis-kv."::concat).toArray(String[]::new))
-                .run(context -> assertThat(context.getBeansOfType(JtaTransactionManager.class))
-                        .hasSize(usesJta ? 1 : 0));
-    }
-
     @Test
-    void without_defaults_the_deprecated_mode_applies_and_the_notice_names_the_manager() {
-        starter.withPropertyValues("ratis-kv.transactions.group=test").run(context -> {
-            assertThat(context).doesNotHaveBean(JtaTransactionManager.class);
-            assertThat(context.getBean(Defaults.class).notice("").orElseThrow())
-                    .contains("ratis-kv.transactions.jta=true");
-        });
+    void exactly_the_applications_with_a_group_have_the_jta_manager() {
+        application.run(context -> assertThat(context).hasSingleBean(JtaTransactionManager.class));
+        starter.run(context -> assertThat(context).doesNotHaveBean(JtaTransactionManager.class));
+        assertRefused(application.withClassLoader(new FilteredClassLoader(JtaTransactionManager.class)), "spring-tx");
     }
 
     @Test
@@ -467,8 +443,8 @@ class JtaSetupIT extends SharedCluster {
     }
 
     @Test
-    void a_second_primary_manager_is_reported_and_fails_a_strict_startup() {
-        assertReported(
+    void a_second_primary_manager_fails_the_startup() {
+        assertRefused(
                 application
                         .withBean("pool", DataSource.class, () -> east)
                         .withPropertyValues(DATABASES + "east=pool")
@@ -477,11 +453,11 @@ class JtaSetupIT extends SharedCluster {
     }
 
     @Test
-    void a_second_manager_fails_a_strict_startup_if_none_is_primary() {
+    void a_second_manager_fails_the_startup_if_none_is_primary() {
         assertRefused(
                 application
                         .withBean("pool", DataSource.class, () -> east)
-                        .withPropertyValues(DATABASES + "east=pool", "ratis-kv.defaults=0.6")
+                        .withPropertyValues(DATABASES + "east=pool")
                         .withUserConfiguration(SecondManager.class),
                 "A second transaction manager");
     }
@@ -508,32 +484,15 @@ class JtaSetupIT extends SharedCluster {
     }
 
     @Test
-    void a_missing_name_of_a_framework_is_reported_and_fails_a_strict_startup() {
+    void a_missing_name_of_a_framework_fails_the_startup() {
         String moved = DefaultJmsListenerContainerFactory.class.getName();
 
-        assertReported(application.withClassLoader(new FilteredClassLoader(moved)), moved);
+        assertRefused(application.withClassLoader(new FilteredClassLoader(moved)), moved);
     }
 
-    private static void assertReported(ApplicationContextRunner runner, String problem) {
-        for (String settings : List.of("ratis-kv.defaults=0.5", "ratis-kv.transactions.strict-startup=false")) {
-            Runnable start = () -> runner.withPropertyValues("ratis-kv.defaults=0.6", settings)
-                    .run(context -> await().pollInSameThread()
-                            .untilAsserted(() -> assertThat(Healths.of(context.getBean("ratisKvHealthIndicator")))
-                                    .startsWith("UP")
-                                    .contains(problem)));
-            assertThat(Warnings.of(KvTransactional.class, start))
-                    .singleElement()
-                    .asString()
-                    .contains(problem);
-        }
-        assertRefused(runner.withPropertyValues("ratis-kv.defaults=0.6"), problem);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void a_service_without_join_refuses_only_the_writes_of_a_handler_that_ignores_the_transaction(boolean usesJta)
-            throws Exception {
-        String name = "unjoined_" + usesJta;
+    @Test
+    void a_service_without_join_refuses_only_the_writes_of_a_handler_that_ignores_the_transaction() throws Exception {
+        String name = "unjoined";
         DataSource pool = new DriverManagerDataSource(Engine.POSTGRESQL.createDatabase(postgres, name));
         new WebApplicationContextRunner()
                 .withConfiguration(
@@ -541,20 +500,9 @@ class JtaSetupIT extends SharedCluster {
                 .withPropertyValues(
                         "ratis-kv.endpoints=" + String.join(",", cluster.endpoints()),
                         "ratis-kv.transactions.group=test",
-                        "ratis-kv.defaults=" + (usesJta ? "0.6" : "0.4"),
                         DATABASES + name + "=pool")
                 .withBean("pool", DataSource.class, () -> pool)
-                .run(context -> {
-                    checkUnjoinedRequests(context, name);
-                    JdbcTemplate sql = new JdbcTemplate(context.getBean(DataSource.class));
-                    for (String url :
-                            List.of("http://orders:8080/debit", "http://orders/buy", "http://billing/debit")) {
-                        assertThat(request(context, "any", url, request -> sql.update("DELETE FROM note"))
-                                        .getStatus())
-                                .as("with the headers of a request for " + url)
-                                .isEqualTo(usesJta || url.contains("billing") ? 400 : 200);
-                    }
-                });
+                .run(context -> checkUnjoinedRequests(context, name));
     }
 
     private void checkUnjoinedRequests(ApplicationContext context, String key) throws Exception {
@@ -609,15 +557,7 @@ class JtaSetupIT extends SharedCluster {
 
     private static MockHttpServletResponse request(
             ApplicationContext context, String header, Consumer<HttpServletRequest> handler) throws Exception {
-        return request(context, header, "http://user@billing:8080/debit?amount=1", handler);
-    }
-
-    private static MockHttpServletResponse request(
-            ApplicationContext context, String header, String url, Consumer<HttpServletRequest> handler)
-            throws Exception {
         MockHttpServletRequest request = new MockHttpServletRequest("POST", "/debit");
-        request.addHeader("Host", "billing:8080");
-        request.addHeader(CallTarget.HEADER, CallTarget.of(url));
         request.addHeader(TransactionHeaders.TRANSACTION, header);
         MockHttpServletResponse response = new MockHttpServletResponse();
         context.getBean(Filter.class)

@@ -396,7 +396,6 @@ class ManagerComparisonIT extends SharedCluster {
                     url,
                     List.of(ProgramApplication.class, GlobalMethods.class, GlobalInReadOnlyClass.class),
                     "--ratis-kv.transactions.group=test",
-                    "--ratis-kv.transactions.jta=true",
                     "--ratis-kv.transactions.join=true",
                     "--ratis-kv.transactions.databases." + name + "=dataSource");
             starter = new ProgramRunner(context, server);

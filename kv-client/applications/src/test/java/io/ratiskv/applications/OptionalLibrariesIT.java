@@ -68,10 +68,10 @@ class OptionalLibrariesIT extends SharedCluster {
 
     @ParameterizedTest
     @CsvSource({
-        SPRING + "jakarta.transaction. org.apache.ibatis., ratis-kv.transactions.group=test",
+        SPRING + "org.apache.ibatis., ratis-kv.sagas.enabled=true",
         "org.springframework.cloud. reactor., ratis-kv.cache.prefix=cache/",
         "org.springframework.cloud.loadbalancer. reactor. org.springframework.web.reactive., ratis-kv.discovery.enabled=true",
-        "jakarta.transaction., ratis-kv.transactions.group=test",
+        "org.springframework.jdbc. org.springframework.orm. org.apache.ibatis., ratis-kv.transactions.group=test",
         "io.micrometer.core. org.springframework.boot.actuate. org.springframework.boot.health.,"
                 + " ratis-kv.cache.prefix=cache/",
         "io.ratiskv.transactions. jakarta.transaction., ratis-kv.cache.prefix=cache/",

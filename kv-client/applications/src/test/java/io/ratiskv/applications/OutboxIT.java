@@ -430,11 +430,9 @@ class OutboxIT extends SharedCluster {
                         throw new ArithmeticException();
                     }))
                     .isInstanceOf(ArithmeticException.class);
-            assertRejected(() -> global.run(() -> send("lost")), "outside a transaction");
             global.run(() -> {
                 articles.rename(queue, "first", () -> {});
-                rollBack(JDBC, PROPAGATION_REQUIRED, () -> send("lost"));
-                commit(JDBC, PROPAGATION_REQUIRED, () -> send("second"));
+                send("second");
             });
 
             awaitMessages(List.of("first", "second"));

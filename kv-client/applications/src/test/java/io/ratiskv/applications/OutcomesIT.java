@@ -27,7 +27,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** On the JTA manager, caches and entities follow the outcome of the whole transaction. */
+/** Caches and entities follow the outcome of the whole transaction. */
 @Tag("shortened")
 class OutcomesIT extends SharedCluster {
     private static final AtomicBoolean losesDecision = new AtomicBoolean();
@@ -65,7 +65,6 @@ class OutcomesIT extends SharedCluster {
                 "shop",
                 url,
                 "--spring.main.web-application-type=none",
-                "--ratis-kv.transactions.refuse-dual-writes=true",
                 "--spring.main.sources=" + LostDecisions.class.getName());
         methods = shop.bean(Methods.class);
     }

@@ -268,7 +268,6 @@ class SetsIT extends SharedCluster {
                 CAPTURE,
                 "--ratis-kv.outbox.name=shop-events",
                 "--ratis-kv.transactions.group=test",
-                "--ratis-kv.transactions.jta=true",
                 "--ratis-kv.transactions.databases.shop=dataSource");
         billing = run(
                 List.of(Billing.class),

@@ -8,7 +8,6 @@ import io.ratiskv.client.Event;
 import io.ratiskv.client.Grant;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Message;
-import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.TokenSubject;
 import io.ratiskv.junit.KvCluster;
 import io.ratiskv.spring.KvAutoConfiguration;
@@ -86,7 +85,6 @@ class TokenOutageIT {
     void declarations_and_listeners_start_when_the_provider_is_back(String check) {
         Runnable run = () -> application(check)
                 .withPropertyValues(
-                        "ratis-kv.defaults=0.7",
                         "ratis-kv.deadline=1s",
                         "ratis-kv.if-unreachable=" + check,
                         "ratis-kv.queues." + check + ".declare=true")
@@ -104,11 +102,12 @@ class TokenOutageIT {
 
     @Test
     @Tag("real-time")
-    void with_earlier_defaults_the_startup_fails_even_if_its_check_ends_before_the_deadline() {
-        application("orders")
-                .withPropertyValues("ratis-kv.defaults=0.6", "ratis-kv.deadline=3200ms", "ratis-kv.required=false")
-                .run(context ->
-                        assertThat(context).getFailure().hasRootCauseInstanceOf(PermissionDeniedException.class));
+    void the_startup_names_the_provider_even_if_its_check_ends_before_the_deadline() {
+        Runnable run = () -> application("orders")
+                .withPropertyValues("ratis-kv.deadline=3200ms", "ratis-kv.required=false")
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(Warnings.of(KvAutoConfiguration.class, run)).anyMatch(line -> line.contains("identity provider"));
     }
 
     private ApplicationContextRunner application(String queue) {

@@ -32,8 +32,10 @@ import reactor.core.publisher.Mono;
 class TransactionalRefusalTest {
     private final ApplicationContextRunner withoutTransactions = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(KvTransactionsAutoConfiguration.class));
-    private final ApplicationContextRunner application =
+    private final ApplicationContextRunner withOwnBean =
             withoutTransactions.withBean(Transactions.class, () -> Transactions.of(unusedClient(), "shop"));
+    private final ApplicationContextRunner application =
+            withOwnBean.withPropertyValues("ratis-kv.transactions.group=shop");
 
     static class Plain {
         @KvTransactional
@@ -131,6 +133,7 @@ class TransactionalRefusalTest {
     @Test
     void the_annotation_is_refused_without_a_group_or_without_the_library() {
         assertRefused(withoutTransactions.withBean(Plain.class), "not set up");
+        assertRefused(withOwnBean.withBean(Plain.class), "not set up");
         assertRefused(
                 withoutTransactions.withBean(Plain.class).withClassLoader(new FilteredClassLoader(Transactions.class)),
                 "not set up");

@@ -1,8 +1,8 @@
 package io.ratiskv.spring;
 
 import io.ratiskv.client.KvClient;
-import io.ratiskv.client.internal.defaults.Defaults;
 import io.ratiskv.spring.internal.client.ClientConfiguration;
+import io.ratiskv.spring.internal.diagnostics.RetiredProperties;
 import io.ratiskv.spring.internal.listener.KvDeclarations;
 import io.ratiskv.spring.internal.listener.ListenerConfiguration;
 import io.ratiskv.spring.internal.monitoring.HealthConfiguration;
@@ -13,12 +13,15 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -39,6 +42,12 @@ import org.springframework.util.function.SingletonSupplier;
     ListenerConfiguration.class
 })
 public class KvAutoConfiguration {
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static ConfigurationPropertiesBindHandlerAdvisor kvRetiredProperties() {
+        return RetiredProperties::new;
+    }
+
     // These two beans are defined here because their constructors are not public.
 
     /** Lazy, so that only an application that uses JSON needs a mapper. */
@@ -55,8 +64,6 @@ public class KvAutoConfiguration {
     @ConditionalOnMissingBean
     KvTemplate kvTemplate(
             KvClient client,
-            KvProperties properties,
-            ObjectProvider<Defaults> defaults,
             ObjectProvider<KvJson> json,
             KvDeclarations declarations,
             ObjectProvider<CurrentTransaction> transaction,
@@ -68,7 +75,7 @@ public class KvAutoConfiguration {
                 SingletonSupplier.of(json::getObject),
                 declarations::ensure,
                 global,
-                new DualWrites(properties, defaults, global)::check,
+                new DualWrites(global)::check,
                 known == null ? UnaryOperator.identity() : known::addTo);
     }
 }

@@ -11,7 +11,6 @@ import io.ratiskv.transactions.GlobalTransaction;
 import io.ratiskv.transactions.RolledBackException;
 import io.ratiskv.transactions.TransactionHeaders;
 import io.ratiskv.transactions.Transactions;
-import io.ratiskv.transactions.internal.http.CallTarget;
 import io.ratiskv.transactions.internal.jdbc.UnjoinedRequest;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
@@ -104,7 +103,6 @@ public final class KvFeignCapability implements Capability {
         Map<String, Collection<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         headers.putAll(request.headers());
         TransactionHeaders.write(t, (name, value) -> headers.put(name, List.of(value)));
-        headers.put(CallTarget.HEADER, List.of(CallTarget.of(request.url())));
         Response response = client.execute(
                 Request.create(
                         request.httpMethod(),

@@ -59,7 +59,7 @@ public @interface KvListener {
     /**
      * Whether the queue belongs to this instance of the application, and so needs a name that no other instance uses. It
      * is created at startup, and deleted with its messages at shutdown or 15 seconds after a crash. If a running instance
-     * loses its lease, the queue is created again; see {@link KvQueueRecreatedEvent}. Requires log format 8.
+     * loses its lease, the queue is created again; see {@link KvQueueRecreatedEvent}.
      */
     boolean temporary() default false;
 

@@ -34,7 +34,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param required whether the application needs the cluster to serve requests, or null; see {@link #requiresCluster}
  * @param outbox the properties {@code ratis-kv.outbox.*}
  * @param sync the properties {@code ratis-kv.sync.*}
- * @param defaults the release whose defaults apply, such as {@code 0.5}, or null for the earlier ones
  * @param passwordFile a file with the password of {@code user}, which is read for each login, or null
  * @param tokenFile a file with a signed token (JWT), in place of {@code user}, or null
  * @param consulFormat the layout of imported keys if they come from Spring Cloud Consul, or null
@@ -63,212 +62,10 @@ public record KvProperties(
         @Nullable Boolean required,
         @DefaultValue Outbox outbox,
         @DefaultValue KvSyncProperties sync,
-        @Nullable String defaults,
         @Nullable Path passwordFile,
         @Nullable Path tokenFile,
         @Nullable ConsulFormat consulFormat,
         @DefaultValue Discovery discovery) {
-    /** The constructor that Spring uses to bind the properties. */
-    @ConstructorBinding
-    public KvProperties {}
-
-    /** Uses no service discovery. */
-    public KvProperties(
-            List<String> endpoints,
-            @Nullable String name,
-            @Nullable String clusterId,
-            @Nullable String identity,
-            Duration deadline,
-            @Nullable Path certificates,
-            @Nullable Path authorities,
-            @Nullable String sslBundle,
-            @Nullable String user,
-            @Nullable String password,
-            Unreachable ifUnreachable,
-            Listeners listeners,
-            Cache cache,
-            Locks locks,
-            Transactions transactions,
-            Sagas sagas,
-            Map<String, KvQueueProperties> queues,
-            Declarations declarations,
-            @Nullable Boolean required,
-            Outbox outbox,
-            KvSyncProperties sync,
-            @Nullable String defaults,
-            @Nullable Path passwordFile,
-            @Nullable Path tokenFile) {
-        this(
-                endpoints,
-                name,
-                clusterId,
-                identity,
-                deadline,
-                certificates,
-                authorities,
-                sslBundle,
-                user,
-                password,
-                ifUnreachable,
-                listeners,
-                cache,
-                locks,
-                transactions,
-                sagas,
-                queues,
-                declarations,
-                required,
-                outbox,
-                sync,
-                defaults,
-                passwordFile,
-                tokenFile,
-                null,
-                Discovery.DISABLED);
-    }
-
-    /** Uses no token. */
-    public KvProperties(
-            List<String> endpoints,
-            @Nullable String name,
-            @Nullable String clusterId,
-            @Nullable String identity,
-            Duration deadline,
-            @Nullable Path certificates,
-            @Nullable Path authorities,
-            @Nullable String sslBundle,
-            @Nullable String user,
-            @Nullable String password,
-            Unreachable ifUnreachable,
-            Listeners listeners,
-            Cache cache,
-            Locks locks,
-            Transactions transactions,
-            Sagas sagas,
-            Map<String, KvQueueProperties> queues,
-            Declarations declarations,
-            @Nullable Boolean required,
-            Outbox outbox,
-            KvSyncProperties sync,
-            @Nullable String defaults,
-            @Nullable Path passwordFile) {
-        this(
-                endpoints,
-                name,
-                clusterId,
-                identity,
-                deadline,
-                certificates,
-                authorities,
-                sslBundle,
-                user,
-                password,
-                ifUnreachable,
-                listeners,
-                cache,
-                locks,
-                transactions,
-                sagas,
-                queues,
-                declarations,
-                required,
-                outbox,
-                sync,
-                defaults,
-                passwordFile,
-                null);
-    }
-
-    /** Chooses no release's defaults. */
-    public KvProperties(
-            List<String> endpoints,
-            @Nullable String name,
-            @Nullable String clusterId,
-            @Nullable String identity,
-            Duration deadline,
-            @Nullable Path certificates,
-            @Nullable Path authorities,
-            @Nullable String sslBundle,
-            @Nullable String user,
-            @Nullable String password,
-            Unreachable ifUnreachable,
-            Listeners listeners,
-            Cache cache,
-            Locks locks,
-            Transactions transactions,
-            Sagas sagas,
-            Map<String, KvQueueProperties> queues,
-            Declarations declarations,
-            @Nullable Boolean required,
-            Outbox outbox,
-            KvSyncProperties sync) {
-        this(
-                endpoints,
-                name,
-                clusterId,
-                identity,
-                deadline,
-                certificates,
-                authorities,
-                sslBundle,
-                user,
-                password,
-                ifUnreachable,
-                listeners,
-                cache,
-                locks,
-                transactions,
-                sagas,
-                queues,
-                declarations,
-                required,
-                outbox,
-                sync,
-                null,
-                null);
-    }
-
-    /** Uses the defaults for all other properties. */
-    public KvProperties(
-            List<String> endpoints,
-            @Nullable String name,
-            @Nullable String clusterId,
-            @Nullable String identity,
-            Duration deadline,
-            @Nullable Path certificates,
-            @Nullable Path authorities,
-            @Nullable String user,
-            @Nullable String password,
-            Unreachable ifUnreachable,
-            Listeners listeners,
-            Cache cache,
-            Locks locks,
-            Transactions transactions,
-            Sagas sagas) {
-        this(
-                endpoints,
-                name,
-                clusterId,
-                identity,
-                deadline,
-                certificates,
-                authorities,
-                null,
-                user,
-                password,
-                ifUnreachable,
-                listeners,
-                cache,
-                locks,
-                transactions,
-                sagas,
-                Map.of(),
-                new Declarations(true),
-                null,
-                new Outbox(null, null, null, true, true),
-                new KvSyncProperties(true, Map.of(), Map.of(), Map.of()));
-    }
-
     /**
      * Returns whether the health status is DOWN while the cluster does not respond. Unless {@code required} is set,
      * this is false for an application with an outbox, sync jobs or service discovery, which are designed to work
@@ -314,20 +111,7 @@ public record KvProperties(
             @Nullable Boolean secure,
             @DefaultValue Map<String, String> metadata,
             @DefaultValue("10s") Duration timeToLive,
-            @DefaultValue("2s") Duration shutdownDelay) {
-        private static final Discovery DISABLED = new Discovery(
-                false,
-                "services",
-                true,
-                null,
-                null,
-                null,
-                null,
-                null,
-                Map.of(),
-                Duration.ofSeconds(10),
-                Duration.ofSeconds(2));
-    }
+            @DefaultValue("2s") Duration shutdownDelay) {}
 
     /**
      * The properties of the {@link KvOutbox}.
@@ -347,32 +131,7 @@ public record KvProperties(
             @DefaultValue("true") boolean createTables,
             @DefaultValue("true") boolean relay,
             @Nullable Duration keepRelayed,
-            @Nullable Boolean requireBinding) {
-        /** The constructor that Spring uses to bind the properties. */
-        @ConstructorBinding
-        public Outbox {}
-
-        /** Leaves {@code requireBinding} to the default. */
-        public Outbox(
-                @Nullable String name,
-                @Nullable String dataSource,
-                @Nullable String table,
-                boolean createTables,
-                boolean relay,
-                @Nullable Duration keepRelayed) {
-            this(name, dataSource, table, createTables, relay, keepRelayed, null);
-        }
-
-        /** Keeps no relayed rows. */
-        public Outbox(
-                @Nullable String name,
-                @Nullable String dataSource,
-                @Nullable String table,
-                boolean createTables,
-                boolean relay) {
-            this(name, dataSource, table, createTables, relay, null);
-        }
-    }
+            @Nullable Boolean requireBinding) {}
 
     /**
      * The properties of the queues and bindings that are declared as beans or properties.
@@ -455,92 +214,20 @@ public record KvProperties(
      * @param join whether an incoming HTTP request may join the caller's transaction
      * @param inboxTable the name of the inbox table in each of these databases
      * @param namespace the namespace of transactions and sagas, or empty for the default namespace
-     * @param jta whether the property of this name selects the starter's JTA manager for all transactions; if it is not
-     *     set, this is false, and {@code ratis-kv.defaults} decides
-     * @param refuseDualWrites whether a write to the store that would survive the rollback of the current transaction
-     *     is refused instead of logged, or null for the choice of {@code ratis-kv.defaults}
-     * @param strictStartup whether the startup fails if transactions cannot work as they are set up or a safeguard is
-     *     unavailable, or null for the choice of {@code ratis-kv.defaults}
-     * @param refuseUnjoinedWrites whether a service without {@code join} refuses the writes of every request in a global
-     *     transaction, or null for the choice of {@code ratis-kv.defaults}
      */
     public record Transactions(
             @Nullable String group,
             @DefaultValue Map<String, String> databases,
             @DefaultValue("false") boolean join,
-            @DefaultValue(INBOX) String inboxTable,
-            @DefaultValue("") String namespace,
-            @DefaultValue("false") boolean jta,
-            @Nullable Boolean refuseDualWrites,
-            @Nullable Boolean strictStartup,
-            @Nullable Boolean refuseUnjoinedWrites) {
-        private static final String INBOX = "inbox";
-
-        /** The constructor that Spring uses to bind the properties. */
-        @ConstructorBinding
-        public Transactions {}
-
-        /** Leaves the checks of the startup and of unjoined requests to {@code ratis-kv.defaults}. */
-        public Transactions(
-                @Nullable String group,
-                Map<String, String> databases,
-                boolean join,
-                String inboxTable,
-                String namespace,
-                boolean jta,
-                @Nullable Boolean refuseDualWrites) {
-            this(group, databases, join, inboxTable, namespace, jta, refuseDualWrites, null, null);
-        }
-
-        /** Leaves the refusal of dual writes to {@code ratis-kv.defaults}. */
-        public Transactions(
-                @Nullable String group,
-                Map<String, String> databases,
-                boolean join,
-                String inboxTable,
-                String namespace,
-                boolean jta) {
-            this(group, databases, join, inboxTable, namespace, jta, null);
-        }
-
-        /** Does not use JTA. */
-        public Transactions(
-                @Nullable String group,
-                Map<String, String> databases,
-                boolean join,
-                String inboxTable,
-                String namespace) {
-            this(group, databases, join, inboxTable, namespace, false);
-        }
-
-        /** Uses the default namespace. */
-        public Transactions(@Nullable String group, Map<String, String> databases, boolean join, String inboxTable) {
-            this(group, databases, join, inboxTable, "");
-        }
-
-        /** Uses the default namespace and the default name of the inbox table. */
-        public Transactions(@Nullable String group, Map<String, String> databases, boolean join) {
-            this(group, databases, join, INBOX);
-        }
-    }
+            @DefaultValue("inbox") String inboxTable,
+            @DefaultValue("") String namespace) {}
 
     /**
      * The properties of the beans of type {@code Saga}.
      *
      * @param enabled whether this process runs them
-     * @param endlessRetries the choice for a definition that makes none, or null for that of {@code ratis-kv.defaults}
      */
-    public record Sagas(
-            @DefaultValue("true") boolean enabled, @Nullable Boolean endlessRetries) {
-        /** The constructor that Spring uses to bind the properties. */
-        @ConstructorBinding
-        public Sagas {}
-
-        /** Leaves the choice of endless retries to {@code ratis-kv.defaults}. */
-        public Sagas(boolean enabled) {
-            this(enabled, null);
-        }
-    }
+    public record Sagas(@DefaultValue("true") boolean enabled) {}
 
     /** Returns a summary that omits the password. */
     @Override

@@ -29,9 +29,9 @@ import org.springframework.core.ParameterizedTypeReference;
  *
  * <p>Each call is a separate commit, with two exceptions: inside a global transaction ({@link KvTransactional}) it is
  * part of that transaction, and {@link #in} binds it to a store transaction. A write inside an ordinary
- * {@code @Transactional} method survives its rollback, so it is logged, or refused with {@link IllegalStateException}
- * if {@code ratis-kv.transactions.refuse-dual-writes} applies; see {@link #separately}. The methods throw the
- * exceptions of {@link KvClient} and {@link KvJson}. This class is thread-safe.
+ * {@code @Transactional} method would survive its rollback, so it is refused with
+ * {@link IllegalStateException}; see {@link #separately}. The methods throw the exceptions of {@link KvClient} and
+ * {@link KvJson}. This class is thread-safe.
  */
 public class KvTemplate {
     private final KvClient client;

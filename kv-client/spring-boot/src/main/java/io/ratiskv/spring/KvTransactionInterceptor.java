@@ -3,7 +3,6 @@ package io.ratiskv.spring;
 import io.ratiskv.transactions.GlobalTransaction;
 import io.ratiskv.transactions.TransactionHeaders;
 import io.ratiskv.transactions.Transactions;
-import io.ratiskv.transactions.internal.http.CallTarget;
 import io.ratiskv.transactions.internal.jdbc.UnjoinedRequest;
 import java.io.IOException;
 import java.util.Optional;
@@ -37,8 +36,6 @@ public final class KvTransactionInterceptor implements ClientHttpRequestIntercep
         }
         GlobalTransaction t = current.get();
         TransactionHeaders.write(t, request.getHeaders()::set);
-        request.getHeaders()
-                .set(CallTarget.HEADER, CallTarget.of(request.getURI().toString()));
         ClientHttpResponse answer = execution.execute(request, body);
         boolean taken = false;
         try {

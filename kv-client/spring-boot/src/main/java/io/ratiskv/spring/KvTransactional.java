@@ -13,8 +13,8 @@ import java.lang.annotation.Target;
  * commits or rolls back as a whole. On a class, the annotation applies to the methods of that class and its subclasses
  * that are neither private nor static.
  *
- * <p>With the JTA manager, the method is one Spring transaction. On a method, the annotation overrides the read-only mode
- * of {@code @Transactional} on its class.
+ * <p>The method is one Spring transaction. On a method, the annotation overrides the read-only mode of
+ * {@code @Transactional} on its class.
  *
  * <p>Every exception causes a rollback, including a checked one. If a global transaction is already running, the method
  * joins it, and a failure of the method rolls back the whole transaction even if the caller catches the exception.

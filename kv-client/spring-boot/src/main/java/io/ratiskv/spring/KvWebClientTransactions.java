@@ -4,7 +4,6 @@ import io.ratiskv.transactions.GlobalTransaction;
 import io.ratiskv.transactions.RolledBackException;
 import io.ratiskv.transactions.TransactionHeaders;
 import io.ratiskv.transactions.Transactions;
-import io.ratiskv.transactions.internal.http.CallTarget;
 import io.ratiskv.transactions.internal.jdbc.UnjoinedRequest;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -57,8 +56,6 @@ public final class KvWebClientTransactions implements Consumer<WebClient.Builder
         }
         ClientRequest.Builder withHeader = ClientRequest.from(request);
         TransactionHeaders.write(t, (name, value) -> withHeader.headers(headers -> headers.set(name, value)));
-        withHeader.headers(headers ->
-                headers.set(CallTarget.HEADER, CallTarget.of(request.url().toString())));
         return next.exchange(withHeader.build()).flatMap(answer -> voted(t, answer));
     }
 

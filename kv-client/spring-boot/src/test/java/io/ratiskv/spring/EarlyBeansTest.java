@@ -20,9 +20,8 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.jdbc.datasource.AbstractDataSource;
-import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 
-/** Pools and transaction managers take part in global transactions regardless of when they are created. */
+/** Pools take part in global transactions regardless of when they are created. */
 class EarlyBeansTest {
     static final class UnavailablePool extends AbstractDataSource {
         @Override
@@ -43,11 +42,6 @@ class EarlyBeansTest {
         }
 
         @Bean
-        static DataSourceTransactionManager manager(DataSource pool) {
-            return new DataSourceTransactionManager(pool);
-        }
-
-        @Bean
         static Transactions transactions() {
             KvClient unused = (KvClient) Proxy.newProxyInstance(
                     KvClient.class.getClassLoader(), new Class<?>[] {KvClient.class}, (self, method, args) -> null);
@@ -55,9 +49,7 @@ class EarlyBeansTest {
         }
     }
 
-    static class NeedsManager implements BeanPostProcessor {
-        NeedsManager(DataSourceTransactionManager unused) {}
-    }
+    record NeedsPool(DataSource pool) implements BeanPostProcessor {}
 
     static class SeesPools implements BeanPostProcessor {
         private final List<Object> pools = new ArrayList<>();
@@ -80,17 +72,8 @@ class EarlyBeansTest {
 
     @Test
     void a_pool_that_a_post_processor_depends_on_is_wrapped_as_a_branch_data_source() {
-        try (AnnotationConfigApplicationContext context = start("pool", NeedsManager.class)) {
-            assertThat(context.getBean(DataSourceTransactionManager.class).getDataSource())
-                    .isInstanceOf(BranchDataSource.class);
-        }
-    }
-
-    @Test
-    void a_transaction_manager_that_a_post_processor_depends_on_gets_its_execution_listeners() {
-        try (AnnotationConfigApplicationContext context = start("pool", NeedsManager.class)) {
-            assertThat(context.getBean(DataSourceTransactionManager.class).getTransactionExecutionListeners())
-                    .hasSize(2);
+        try (AnnotationConfigApplicationContext context = start("pool", NeedsPool.class)) {
+            assertThat(context.getBean(NeedsPool.class).pool()).isInstanceOf(BranchDataSource.class);
         }
     }
 

@@ -7,7 +7,10 @@ import io.ratiskv.client.Codec;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.transactions.saga.Saga;
 import java.lang.reflect.Proxy;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -15,6 +18,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.integration.support.locks.LockRegistry;
 
 class KvAutoConfigurationTest {
@@ -90,6 +95,51 @@ class KvAutoConfigurationTest {
     void an_invalid_namespace_for_sagas_stops_the_start_and_names_the_property() {
         assertThatThrownBy(() -> run(WithSaga.class, "--ratis-kv.transactions.namespace=a/b"))
                 .hasStackTraceContaining("ratis-kv.transactions.namespace cannot be used");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "transactions.jta",
+                "transactions.strict-startup",
+                "transactions.refuse-dual-writes",
+                "transactions.refuseUnjoinedWrites",
+                "sagas.endless-retries"
+            })
+    void a_retired_switch_may_only_be_true(String name) {
+        run(WithSaga.class, "--ratis-kv." + name + "=true").close();
+
+        assertThatThrownBy(() -> run(WithSaga.class, "--ratis-kv." + name + "=false"))
+                .rootCause()
+                .isInstanceOfSatisfying(KvSetupException.class, refusal -> {
+                    assertThat(refusal.getMessage().replace("-", ""))
+                            .containsIgnoringCase(name.replace("-", "") + "=false");
+                    assertThat(refusal.remedy()).startsWith("Remove the property. ");
+                });
+    }
+
+    @Test
+    void a_retired_switch_is_also_refused_in_an_environment_variable() {
+        StandardEnvironment environment = new StandardEnvironment();
+        String name = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
+        environment
+                .getPropertySources()
+                .replace(name, new SystemEnvironmentPropertySource(name, Map.of("RATISKV_TRANSACTIONS_JTA", "false")));
+
+        assertThatThrownBy(() -> new SpringApplicationBuilder(Application.class)
+                        .web(WebApplicationType.NONE)
+                        .environment(environment)
+                        .run())
+                .hasRootCauseMessage("ratis-kv.transactions.jta=false is not supported.");
+    }
+
+    @Test
+    void retired_properties_without_a_wrong_value_are_accepted_and_hide_no_unknown_one() {
+        run(WithSaga.class, "--ratis-kv.defaults=0.4", "--ratis-kv.cache.legacy-keys=false")
+                .close();
+
+        assertThatThrownBy(() -> run(WithSaga.class, "--ratis-kv.defaults=0.7", "--ratis-kv.transactions.jtaa=true"))
+                .hasRootCauseMessage("The elements [ratis-kv.transactions.jtaa] were left unbound.");
     }
 
     @Test

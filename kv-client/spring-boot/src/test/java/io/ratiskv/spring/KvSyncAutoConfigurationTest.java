@@ -98,7 +98,6 @@ class KvSyncAutoConfigurationTest {
             2 | outbox.name=orders                         | ratis-kv.outbox.data-source is missing
             1 | outbox.name=orders outbox.data-source=shop | data-source=shop names no bean of type DataSource
             1 | outbox.table=events                        | ratis-kv.outbox.name is missing
-            0 | defaults=0.8                               | ratis-kv.defaults has an invalid value: '0.8'
             1 | outbox.name=Orders                         | ratis-kv.outbox has an invalid name
             1 | outbox.nmae=orders                         | [ratis-kv.outbox.nmae] were left unbound
             1 | sync.captures.a.colums=id                  | [ratis-kv.sync.captures.a.colums] were left unbound

@@ -33,7 +33,7 @@ final class PackageDependenciesTest {
 
     /** The entry points that use internal packages, each with those packages. */
     private static final Map<Class<?>, Set<String>> ENTRY_POINTS = Map.of(
-            KvAutoConfiguration.class, Set.of("client", "listener", "monitoring", "support"),
+            KvAutoConfiguration.class, Set.of("client", "diagnostics", "listener", "monitoring", "support"),
             KvConfigAutoConfiguration.class, Set.of("config"),
             KvDiscoveryAutoConfiguration.class, Set.of("discovery"),
             KvSyncAutoConfiguration.class, Set.of("sync"),
@@ -50,7 +50,7 @@ final class PackageDependenciesTest {
     /** The internal packages that use other internal packages, each with those packages. */
     private static final Map<String, Set<String>> INTERNAL_DEPENDENCIES = Map.of(
             "monitoring",
-            Set.of("client", "listener", "support"),
+            Set.of("client", "listener"),
             "support",
             Set.of("frameworks"),
             "config",

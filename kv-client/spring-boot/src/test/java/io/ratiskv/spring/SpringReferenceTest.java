@@ -31,7 +31,7 @@ class SpringReferenceTest {
             new Section(
                     "Client",
                     "ratis-kv\\.(?!queues)[^.]*",
-                    "See [The client bean](spring.md#the-client-bean), [Defaults](defaults.md) and [Security](../operate/security.md)."),
+                    "See [The client bean](spring.md#the-client-bean) and [Security](../operate/security.md)."),
             new Section(
                     "Listeners and queues",
                     "ratis-kv\\.(listeners|declarations|queues).*",

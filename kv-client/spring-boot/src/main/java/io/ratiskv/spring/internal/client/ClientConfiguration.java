@@ -3,32 +3,26 @@ package io.ratiskv.spring.internal.client;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvClientBuilder;
 import io.ratiskv.client.internal.defaults.Defaults;
+import io.ratiskv.client.internal.support.Refusals;
 import io.ratiskv.spring.KvClientCustomizer;
 import io.ratiskv.spring.KvProperties;
 import io.ratiskv.spring.KvSetupException;
-import io.ratiskv.spring.internal.support.ChosenDefaults;
 import io.ratiskv.spring.internal.support.StartupOutage;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnJava;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.ssl.SslBundles;
-import org.springframework.boot.system.JavaVersion;
-import org.springframework.context.ApplicationContext;
-import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Lazy;
-import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
-/** Creates the client and the chosen defaults, and checks at startup whether it reaches the cluster. */
+/** Creates the client, and checks at startup whether it reaches the cluster. */
 @Configuration(proxyBeanMethods = false)
 public class ClientConfiguration {
     /** Applications configure this logger by the name of the public class. */
@@ -53,7 +47,7 @@ public class ClientConfiguration {
             Optional<Reachability.Problem> problem =
                     Reachability.problem(client, Reachability.startupTimeout(properties));
             problem.ifPresent(reason -> unreachable(reason, properties, client));
-            if (problem.filter(found -> found.isOutage() || outage.isOfTokenProvider(found.cause()))
+            if (problem.filter(found -> found.isOutage() || Refusals.isOfTokenSupplier(found.cause()))
                     .isPresent()) {
                 outage.detected();
             }
@@ -75,35 +69,21 @@ public class ClientConfiguration {
                 problem.remedy());
     }
 
-    /** Not lazy, so that an unknown release always stops the startup. */
+    /** For the sync jobs. */
     @Bean
-    @Lazy(false)
     Defaults kvDefaults(Environment environment) {
-        return ChosenDefaults.of(environment);
-    }
-
-    /** Runs after the other beans have asked for their defaults. */
-    @Bean
-    @Lazy(false)
-    ApplicationListener<ContextRefreshedEvent> kvDefaultsNotice(Defaults defaults, ApplicationContext context) {
-        return event -> {
-            // The events of child contexts arrive here too.
-            if (event.getApplicationContext().equals(context)) {
-                defaults.notice("ratis-kv.defaults").ifPresent(LOG::info);
-            }
-        };
+        return Defaults.parse(environment.getProperty("ratis-kv.defaults", ""));
     }
 
     @Bean(StartupOutage.BEAN_NAME)
-    static StartupOutage kvStartupOutage(Environment environment) {
-        return new StartupOutage(ChosenDefaults.of(environment).includes("0.7"));
+    static StartupOutage kvStartupOutage() {
+        return new StartupOutage();
     }
 
     /** Runs listeners on virtual threads if the application has enabled them. */
     @Bean
     @Order(Ordered.HIGHEST_PRECEDENCE)
     @ConditionalOnProperty("spring.threads.virtual.enabled")
-    @ConditionalOnJava(JavaVersion.TWENTY_ONE)
     KvClientCustomizer kvVirtualThreads() {
         SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("kv-callback-");
         threads.setVirtualThreads(true);

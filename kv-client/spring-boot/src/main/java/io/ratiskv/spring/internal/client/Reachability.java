@@ -1,7 +1,6 @@
 package io.ratiskv.spring.internal.client;
 
 import io.ratiskv.client.AsyncKvClient;
-import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.LeaseNotFoundException;
@@ -57,8 +56,9 @@ public final class Reachability {
     }
 
     static Optional<Problem> problem(KvClient db, Duration timeout) {
-        // The call blocks until its deadline, which may be longer than the timeout.
-        FutureTask<?> probe = new FutureTask<>(() -> probe(db));
+        // This linearizable read needs no grant, and no rate quota counts it.
+        // It blocks until its deadline, which may be longer than the timeout.
+        FutureTask<?> probe = new FutureTask<>(() -> db.accessControl().status());
         Thread probing = new Thread(probe, "kv-probe");
         probing.setDaemon(true);
         probing.start();
@@ -72,16 +72,6 @@ public final class Reachability {
                     .or(() -> problem);
         }
         return problem;
-    }
-
-    /** Sends a linearizable read that needs no grant, and that no rate quota counts. */
-    private static Object probe(KvClient db) {
-        try {
-            return db.accessControl().status();
-        } catch (InvalidArgumentException | UnsupportedOperationException unknown) {
-            // Release 0.1 has neither users nor quotas.
-            return db.leases().timeToLive(Long.MAX_VALUE, false);
-        }
     }
 
     private static Optional<Problem> await(Future<?> probe, Duration timeout) {

@@ -112,25 +112,14 @@ public final class KvDeclarations implements QueueDeclarations, SmartLifecycle {
                 && queues.bindings().contains(binding)) {
             return;
         }
-        try {
-            queues.bind(binding.topic(), binding.queue(), binding.pattern());
-        } catch (PermissionDeniedException denied) {
-            // Members of release 0.7 do not report grants.
-            if (Refusals.isOfTokenSupplier(denied) || !queues.bindings().contains(binding)) {
-                throw denied;
-            }
-        }
+        queues.bind(binding.topic(), binding.queue(), binding.pattern());
     }
 
     /** Whether the user is known not to have this grant. The request may still succeed, until roles are enforced. */
     private static boolean lacks(KvClient client, Verb verb, String name) {
-        try {
-            AccessControl access = client.accessControl(); // Null if the client is a mock in a test.
-            return access != null
-                    && !access.isGranted(Grant.of(verb, KeyRange.key(name))).orElse(true);
-        } catch (UnsupportedOperationException unknown) {
-            return false;
-        }
+        AccessControl access = client.accessControl(); // Null if the client is a mock in a test.
+        return access != null
+                && !access.isGranted(Grant.of(verb, KeyRange.key(name))).orElse(true);
     }
 
     private boolean isNeeded() {
@@ -164,7 +153,7 @@ public final class KvDeclarations implements QueueDeclarations, SmartLifecycle {
                 LOG.info("The queue '{}' exists and keeps its settings", spec.name());
             }
         } catch (PermissionDeniedException denied) {
-            if (StartupOutage.of(beans).isOfTokenProvider(denied)) {
+            if (Refusals.isOfTokenSupplier(denied)) {
                 throw denied;
             }
             // A sender may share its declarations with the consumer. If the queue is missing, each use of it fails.

@@ -2,7 +2,6 @@ package io.ratiskv.spring.internal.monitoring;
 
 import io.ratiskv.spring.internal.client.Reachability;
 import io.ratiskv.spring.internal.listener.KvListeners;
-import io.ratiskv.spring.internal.support.StartupProblems;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -36,10 +35,6 @@ final class ClusterHealth extends AbstractHealthIndicator {
         boolean isTolerated = !isRequired && !problems.isEmpty();
         problems.putAll(listeners.problems());
         health.status(problems.isEmpty() ? Status.UP : isTolerated ? Status.UNKNOWN : Status.DOWN);
-        // These leave the status alone, because all instances have them, and a restart does not help.
-        beans.getBeanProvider(StartupProblems.class).stream()
-                .flatMap(startup -> startup.reported().stream())
-                .forEach(problem -> problems.merge("transactions", problem, (first, next) -> first + " " + next));
         health.withDetails(problems);
     }
 }

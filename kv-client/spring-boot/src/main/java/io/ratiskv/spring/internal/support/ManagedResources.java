@@ -3,6 +3,7 @@ package io.ratiskv.spring.internal.support;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.client.internal.support.ApplicationCode;
+import io.ratiskv.client.internal.support.Refusals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -87,7 +88,7 @@ public final class ManagedResources {
             try {
                 open(resource);
             } catch (KvException failure) {
-                if (!isTransient(failure) && !outage.isOfTokenProvider(failure)) {
+                if (!isTransient(failure) && !Refusals.isOfTokenSupplier(failure)) {
                     throw failure;
                 }
                 LOG.warn("{} is postponed until the cluster responds: {}", resource.name(), failure.getMessage());

@@ -1,7 +1,5 @@
 package io.ratiskv.spring.internal.support;
 
-import io.ratiskv.client.internal.support.Refusals;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextRefreshedEvent;
@@ -13,26 +11,12 @@ import org.springframework.context.event.ContextRefreshedEvent;
 public final class StartupOutage implements ApplicationListener<ContextRefreshedEvent> {
     public static final String BEAN_NAME = "kvStartupOutage";
 
-    private final boolean includesTokenProvider;
     private volatile boolean isDetected;
     private volatile boolean hasStarted;
-
-    public StartupOutage() {
-        this(false);
-    }
-
-    public StartupOutage(boolean includesTokenProvider) {
-        this.includesTokenProvider = includesTokenProvider;
-    }
 
     /** Returns the application's instance, or a new one if it has none. */
     public static StartupOutage of(BeanFactory beans) {
         return beans.getBeanProvider(StartupOutage.class).getIfAvailable(StartupOutage::new);
-    }
-
-    /** Returns whether the token's supplier has failed, and the application treats that as an outage. */
-    public boolean isOfTokenProvider(@Nullable Throwable failure) {
-        return includesTokenProvider && Refusals.isOfTokenSupplier(failure);
     }
 
     public void detected() {

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.ratiskv.spring.internal.frameworks.FrameworkName;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -23,10 +22,6 @@ public final class TransactionManagers {
     private static final String MANUAL = "MANUAL";
 
     private TransactionManagers() {}
-
-    public static boolean usesJdbc(AbstractPlatformTransactionManager manager) {
-        return FrameworkName.MANAGER_SOURCE.method(manager).isPresent();
-    }
 
     /** A JPA manager has its data source only after its initialization. */
     public static Optional<DataSource> dataSource(AbstractPlatformTransactionManager manager) {
@@ -69,23 +64,6 @@ public final class TransactionManagers {
     public static boolean isInEntityCallback() {
         return StackWalker.getInstance()
                 .walk(frames -> frames.anyMatch(frame -> frame.getClassName().startsWith(HIBERNATE_EVENTS)));
-    }
-
-    /** Whether this thread has a Hibernate session with a cache, and has flushed work that continues after the commit. */
-    public static boolean changesSecondLevelCache() {
-        return sessions().stream()
-                .filter(session -> FrameworkName.SESSION_FACTORY
-                        .call(session)
-                        .flatMap(FrameworkName.CACHE::call)
-                        .flatMap(FrameworkName.CACHE_REGIONS::call)
-                        .filter(regions -> !((Collection<?>) regions).isEmpty())
-                        .isPresent())
-                .anyMatch(session -> FrameworkName.ACTIONS
-                        .call(session)
-                        .flatMap(FrameworkName.HAS_LATE_ACTIONS::call)
-                        // A version that does not tell may have.
-                        .map(Boolean.TRUE::equals)
-                        .orElse(true));
     }
 
     /** Makes this thread's Hibernate sessions flush only when they are asked to. */

@@ -1,11 +1,9 @@
 package io.ratiskv.spring.internal.transaction;
 
 import io.ratiskv.client.InvalidArgumentException;
-import io.ratiskv.client.internal.defaults.Defaults;
 import io.ratiskv.spring.KvProperties;
 import io.ratiskv.spring.KvSetupException;
 import io.ratiskv.spring.KvTransactional;
-import io.ratiskv.spring.internal.support.ChosenDefaults;
 import io.ratiskv.transactions.JtaTransactions;
 import io.ratiskv.transactions.NotPreparableException;
 import io.ratiskv.transactions.Transactions;
@@ -25,7 +23,7 @@ import org.springframework.core.env.Environment;
 
 /**
  * Makes the application's {@code DataSource} beans take part in global transactions. Each configured bean is replaced
- * by the wrapper from {@link Transactions#database}, so JDBC, JPA and {@code @Transactional} methods all use the
+ * by the wrapper from {@link JtaTransactions#database}, so JDBC, JPA and {@code @Transactional} methods all use the
  * wrapper.
  *
  * <p>It is {@link PriorityOrdered} to see the pools that other post-processors depend on. It is a
@@ -39,7 +37,6 @@ final class DataSourceEnlister
     private static final Logger LOG = LoggerFactory.getLogger(KvTransactional.class);
 
     private final ConfigurableListableBeanFactory beans;
-    private final Environment environment;
     /** Bound here, because post-processors are created before all other beans. */
     private final KvProperties.Transactions settings;
 
@@ -47,7 +44,6 @@ final class DataSourceEnlister
 
     DataSourceEnlister(ConfigurableListableBeanFactory beans, Environment environment) {
         this.beans = beans;
-        this.environment = environment;
         this.settings = TransactionSettings.of(environment);
     }
 
@@ -73,7 +69,6 @@ final class DataSourceEnlister
         return bean;
     }
 
-    @SuppressWarnings("deprecation") // the deprecated mode must keep working
     private DataSource takingPart(String database, DataSource pool, String name) {
         Transactions transactions = beans.getBean(Transactions.class);
         // These beans need the pool until they are closed.
@@ -82,15 +77,9 @@ final class DataSourceEnlister
         }
         String property = DATABASES + "." + database + "=" + name;
         try {
-            return TransactionSettings.usesJta(environment)
-                    ? JtaTransactions.of(transactions).database(database, pool, settings.inboxTable())
-                    : transactions.database(database, pool, settings.inboxTable());
+            return JtaTransactions.of(transactions).database(database, pool, settings.inboxTable());
         } catch (NotPreparableException unfit) {
-            if (TransactionSettings.usesJta(environment)) {
-                JtaCoverage.refusalOfDynamic(name, pool).ifPresent(refusal -> {
-                    throw refusal;
-                });
-            }
+            JtaCoverage.refuseDynamic(name, pool);
             throw new KvSetupException(
                     property + " cannot take part in transactions: " + unfit.getMessage(),
                     "Correct the configuration of the database, or remove the property.",
@@ -109,17 +98,17 @@ final class DataSourceEnlister
 
     @Override
     public void afterSingletonsInstantiated() {
-        // Asks the bean, whose notice lists the settings that the defaults would change.
-        boolean usesJta = TransactionSettings.usesJta(
-                environment,
-                beans.getBeanProvider(Defaults.class).getIfAvailable(() -> ChosenDefaults.of(environment)));
-        if (usesJta && !beans.containsBean(TransactionalAdvisor.JTA_METHODS)) {
+        if (!beans.containsBean(TransactionalAdvisor.JTA_METHODS)) {
             throw new KvSetupException(
-                    "The JTA manager is selected, but Spring's transaction support is missing.",
-                    "Add the dependency org.springframework:spring-tx, or set " + TransactionSettings.JTA + "=false.",
+                    "ratis-kv.transactions.group is set, but Spring's transaction support is missing.",
+                    "Add the dependency org.springframework:spring-tx.",
                     null);
         }
-        if (usesJta && !JtaCoverage.hasDatabase(beans)) {
+    }
+
+    /** Checks that each registered name has a bean that takes part. */
+    void checkRegistered() {
+        if (!JtaCoverage.hasDatabase(beans)) {
             settings.databases()
                     .forEach((database, name) -> LOG.warn(
                             "{}.{}={} has no effect, because the application has no DataSource.",

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,12 +61,11 @@ final class DeferredSynchronizations implements TransactionSynchronization {
                 .anyMatch(each -> !isDataAccess(each) && !(each instanceof DeferredSynchronizations));
     }
 
-    /** @param takesPart called only if there is something to defer, because it may need a connection */
-    void takeOver(BooleanSupplier takesPart) {
+    void takeOver() {
         List<TransactionSynchronization> others = TransactionSynchronizationManager.getSynchronizations().stream()
                 .filter(each -> !equals(each))
                 .toList();
-        if (!hasCallbacks() || !takesPart.getAsBoolean()) {
+        if (!hasCallbacks()) {
             return;
         }
         deferred = Stream.concat(deferred.stream(), others.stream().filter(each -> !isDataAccess(each)))

@@ -14,8 +14,8 @@ import org.springframework.transaction.event.TransactionalEventListenerFactory;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Binds {@code @TransactionalEventListener} to the global transaction for an event that is published outside any local
- * one, which Spring would drop. {@link SynchronizationDeferral} covers the events inside a local transaction.
+ * Binds {@code @TransactionalEventListener} to the global transaction for an event that is published outside any
+ * transaction of Spring, which would drop it. {@link DeferredSynchronizations} covers the other events.
  */
 final class GlobalEventListenerFactory extends TransactionalEventListenerFactory {
     private static final String SPRING_FACTORY =

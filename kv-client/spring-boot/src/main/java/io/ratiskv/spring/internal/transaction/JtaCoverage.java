@@ -3,7 +3,6 @@ package io.ratiskv.spring.internal.transaction;
 import io.ratiskv.spring.KvSetupException;
 import io.ratiskv.spring.KvTransactional;
 import io.ratiskv.spring.internal.frameworks.FrameworkName;
-import io.ratiskv.spring.internal.support.StartupProblems;
 import io.ratiskv.transactions.JtaTransactions;
 import io.ratiskv.transactions.Transactions;
 import io.ratiskv.transactions.internal.jdbc.BranchDataSource;
@@ -68,20 +67,19 @@ final class JtaCoverage implements BeanPostProcessor, SmartInitializingSingleton
     }
 
     /** Its pools are not beans, so they cannot be registered, and {@link RouterGuard} does not see its routes. */
-    static Optional<KvSetupException> refusalOfDynamic(String name, DataSource source) {
-        return pools(source)
-                .filter(pool -> FrameworkName.DYNAMIC_ROUTE.method(pool).isPresent())
-                .findAny()
-                .map(pool -> new KvSetupException(
-                        "The DataSource '" + name
-                                + "' is of dynamic-datasource, which cannot work with the JTA manager.",
-                        "Replace it with one DataSource bean for each database, and set " + DataSourceEnlister.DATABASES
-                                + ".NAME=BEAN for each.",
-                        null));
+    static void refuseDynamic(String name, DataSource source) {
+        if (pools(source)
+                .anyMatch(pool -> FrameworkName.DYNAMIC_ROUTE.method(pool).isPresent())) {
+            throw new KvSetupException(
+                    "The DataSource '" + name + "' is of dynamic-datasource, which cannot work with the JTA manager.",
+                    "Replace it with one DataSource bean for each database, and set " + DataSourceEnlister.DATABASES
+                            + ".NAME=BEAN for each.",
+                    null);
+        }
     }
 
     /** The manager of a plain {@code @Transactional} would call {@code commit} on a connection of a global transaction. */
-    private void checkDefaultManager(StartupProblems problems) {
+    private void checkDefaultManager() {
         TransactionManagementConfigurer configurer =
                 beans.getBeanProvider(TransactionManagementConfigurer.class).getIfUnique();
         TransactionManager chosen = configurer == null
@@ -90,14 +88,14 @@ final class JtaCoverage implements BeanPostProcessor, SmartInitializingSingleton
         Collection<TransactionManager> candidates = chosen == null
                 ? beans.getBeansOfType(TransactionManager.class, false, false).values()
                 : List.of(chosen);
-        candidates.stream()
-                .filter(JtaCoverage::isOnRegistered)
-                .findFirst()
-                .ifPresent(other -> problems.report(
-                        (chosen == null ? "A second" : "The primary") + " transaction manager is a "
-                                + other.getClass().getName()
-                                + " on a registered DataSource, so a plain @Transactional cannot work in global transactions.",
-                        "Remove that bean, because the starter's JTA manager also runs local transactions."));
+        candidates.stream().filter(JtaCoverage::isOnRegistered).findFirst().ifPresent(other -> {
+            throw new KvSetupException(
+                    (chosen == null ? "A second" : "The primary") + " transaction manager is a "
+                            + other.getClass().getName()
+                            + " on a registered DataSource, so a plain @Transactional cannot work in global transactions.",
+                    "Remove that bean, because the starter's JTA manager also runs local transactions.",
+                    null);
+        });
     }
 
     /** Spring Boot does this only for the units of its own builder, and only with {@code jta(true)}. */
@@ -122,13 +120,15 @@ final class JtaCoverage implements BeanPostProcessor, SmartInitializingSingleton
 
     @Override
     public void afterSingletonsInstantiated() {
-        StartupProblems problems = beans.getBean(StartupProblems.class);
-        checkDefaultManager(problems);
+        beans.getBean(DataSourceEnlister.class).checkRegistered();
+        checkDefaultManager();
         DataSource primary = beans.getBeanProvider(DataSource.class).getIfUnique();
         beans.getBeansOfType(DataSource.class, false, false).forEach((name, source) -> {
-            Optional<KvSetupException> dynamic = refusalOfDynamic(name, source);
-            if (pools(source).allMatch(JtaCoverage::takesPart)) {
-                dynamic.ifPresent(e -> problems.report(String.valueOf(e.getMessage()), e.remedy()));
+            boolean takesPart = pools(source).allMatch(JtaCoverage::takesPart);
+            if (takesPart || source.equals(primary)) {
+                refuseDynamic(name, source);
+            }
+            if (takesPart) {
                 return;
             }
             String problem =
@@ -137,8 +137,7 @@ final class JtaCoverage implements BeanPostProcessor, SmartInitializingSingleton
             String remedy =
                     "Set " + DataSourceEnlister.DATABASES + ".NAME=" + name + ", or register each of its targets";
             if (source.equals(primary)) {
-                throw dynamic.orElseGet(() -> new KvSetupException(
-                        problem, remedy + ", or set " + TransactionSettings.JTA + "=false.", null));
+                throw new KvSetupException(problem, remedy + ".", null);
             }
             LOG.warn("{} {}, unless it has a transaction manager of its own.", problem, remedy);
         });

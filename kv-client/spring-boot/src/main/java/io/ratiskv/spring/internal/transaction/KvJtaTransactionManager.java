@@ -1,7 +1,7 @@
 package io.ratiskv.spring.internal.transaction;
 
+import io.ratiskv.spring.KvTransactional;
 import io.ratiskv.spring.internal.frameworks.FrameworkName;
-import io.ratiskv.spring.internal.support.DualWrites;
 import io.ratiskv.spring.internal.support.EnlistingManager;
 import io.ratiskv.spring.internal.support.TransactionManagers;
 import io.ratiskv.transactions.GlobalTransaction;
@@ -21,8 +21,12 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.InvalidIsolationLevelException;
@@ -46,12 +50,16 @@ import org.springframework.transaction.support.TransactionSynchronizationUtils;
  */
 final class KvJtaTransactionManager extends JtaTransactionManager implements EnlistingManager {
     private static final long serialVersionUID = 1;
+    private static final Logger LOG = LoggerFactory.getLogger(KvTransactional.class);
+    private static final int REPORTED_MAX = 1_000;
 
     private final transient Transactions transactions;
     private final transient JtaTransactions jta;
     private final transient CommitFailures failures;
-    private final transient DualWrites dualWrites;
     private final boolean usesJpa;
+
+    /** The scopes whose ignored isolation level has been logged. */
+    private final transient Set<String> reported = ConcurrentHashMap.newKeySet();
 
     /** Whether the transaction that this thread has just suspended is global. */
     @SuppressWarnings("ThreadLocalUsage") // Each manager tracks its own transactions.
@@ -69,10 +77,8 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
         }
     }
 
-    KvJtaTransactionManager(
-            Transactions transactions, CommitFailures failures, DualWrites dualWrites, boolean usesJpa) {
+    KvJtaTransactionManager(Transactions transactions, CommitFailures failures, boolean usesJpa) {
         this.usesJpa = usesJpa;
-        this.dualWrites = dualWrites;
         this.failures = failures;
         this.transactions = transactions;
         this.jta = JtaTransactions.of(transactions);
@@ -132,13 +138,10 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
     private void checkOtherManagers(TransactionDefinition definition) {
         TransactionSynchronizationManager.getResourceMap().forEach((key, holder) -> {
             if (key instanceof DataSource source && FrameworkName.HOLDS_TRANSACTION.isTrue(holder) && enlists(source)) {
-                String problem = "The transaction " + Objects.toString(definition.getName(), "of the JTA manager")
-                        + " begins inside one of another manager on a registered DataSource, so that only a part of"
-                        + " its work rolls back with either. Remove the other manager, and use the JTA manager.";
-                if (dualWrites.refuses()) {
-                    throw new IllegalTransactionStateException(problem);
-                }
-                dualWrites.warnOnce(problem);
+                throw new IllegalTransactionStateException(
+                        "The transaction " + Objects.toString(definition.getName(), "of the JTA manager")
+                                + " begins inside one of another manager on a registered DataSource, so that only a part of"
+                                + " its work rolls back with either. Remove the other manager, and use the JTA manager.");
             }
         });
     }
@@ -193,7 +196,7 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
             if (!status.isNewSynchronization() && jta.getTransaction() instanceof LocalControl local) {
                 // After a failure, PostgreSQL would refuse the query for the level.
                 if (!jta.getRollbackOnly()) {
-                    local.preferIsolation(level, () -> dualWrites.warnOnce(ignoredIsolation(definition)));
+                    local.preferIsolation(level, () -> reportIgnoredIsolation(definition));
                 }
             } else {
                 jta.requireIsolation(level, status.isNewSynchronization());
@@ -206,10 +209,14 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
         }
     }
 
-    private static String ignoredIsolation(TransactionDefinition definition) {
-        return "The isolation level of " + Objects.toString(definition.getName(), "an inner scope")
-                + " is ignored, because it"
-                + " joins a transaction with another level. Ask for the level where the transaction begins.";
+    private void reportIgnoredIsolation(TransactionDefinition definition) {
+        String scope = Objects.toString(definition.getName(), "an inner scope");
+        if (reported.size() < REPORTED_MAX && reported.add(scope)) {
+            LOG.warn(
+                    "The isolation level of {} is ignored, because it joins a transaction with another level. Ask for"
+                            + " the level where the transaction begins. This is logged once.",
+                    scope);
+        }
     }
 
     private boolean isGuest(DefaultTransactionStatus status) {
@@ -264,13 +271,11 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
                     && global() instanceof TransactionParts parts
                     && parts.hasChangesElsewhere()
                     && TransactionManagers.hasChangedEntities()) {
-                String problem = status.getTransactionName() + " is read-only, so its changed entities are dropped,"
-                        + " although it has changes in the store or in a called service. Remove readOnly, or detach"
-                        + " the entities.";
-                if (dualWrites.refuses()) {
-                    throw new NotPreparableException("the transaction is rolled back: " + problem, null);
-                }
-                dualWrites.warnOnce(problem);
+                throw new NotPreparableException(
+                        "the transaction is rolled back: " + status.getTransactionName() + " is read-only, so its"
+                                + " changed entities are dropped, although it has changes in the store or in a called"
+                                + " service. Remove readOnly, or detach the entities.",
+                        null);
             }
             if (!readOnly && !jta.getRollbackOnly() && !TransactionManagers.flushesManually()) {
                 status.flush();
@@ -299,7 +304,7 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
     }
 
     private static void deferCallbacks(DefaultTransactionStatus guest) {
-        DeferredSynchronizations.of(guest).ifPresent(deferred -> deferred.takeOver(() -> true));
+        DeferredSynchronizations.of(guest).ifPresent(DeferredSynchronizations::takeOver);
     }
 
     /** What is left of a guest's synchronizations releases its resources, and hands the others to the transaction. */

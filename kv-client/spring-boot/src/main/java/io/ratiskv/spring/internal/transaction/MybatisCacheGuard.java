@@ -3,12 +3,14 @@ package io.ratiskv.spring.internal.transaction;
 import io.ratiskv.spring.internal.frameworks.FrameworkName;
 import io.ratiskv.spring.internal.support.EnlistingManager;
 import io.ratiskv.transactions.GlobalTransaction;
+import io.ratiskv.transactions.NotPreparableException;
 import io.ratiskv.transactions.internal.jdbc.BranchDataSource;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.ibatis.cache.Cache;
 import org.apache.ibatis.executor.CachingExecutor;
@@ -28,11 +30,12 @@ import org.springframework.util.function.SingletonSupplier;
 
 /**
  * MyBatis updates its caches when a session ends, before a global transaction is decided. So a session in one fills no
- * cache, and cannot write through a mapper that has one; see {@link SharedCaches}.
+ * cache, and cannot write through a mapper that has one: other threads would read rows that may yet
+ * be rolled back, or cache the old ones until after the decision.
  */
 final class MybatisCacheGuard implements BeanPostProcessor {
     private final CurrentGlobalTransaction current;
-    private final boolean usesJta;
+    private final BooleanSupplier hasTransactions;
     private final Supplier<List<EnlistingManager>> managers;
 
     /** Under JTA, MyBatis updates its cache even if the transaction is already marked for rollback. */
@@ -45,15 +48,18 @@ final class MybatisCacheGuard implements BeanPostProcessor {
         }
     }
 
-    MybatisCacheGuard(CurrentGlobalTransaction current, boolean usesJta, ObjectProvider<EnlistingManager> managers) {
+    MybatisCacheGuard(
+            CurrentGlobalTransaction current,
+            BooleanSupplier hasTransactions,
+            ObjectProvider<EnlistingManager> managers) {
         this.managers = SingletonSupplier.of(() -> managers.stream().toList());
-        this.usesJta = usesJta;
+        this.hasTransactions = hasTransactions;
         this.current = current;
     }
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (bean instanceof SqlSessionFactory sessions) {
+        if (bean instanceof SqlSessionFactory sessions && hasTransactions.getAsBoolean()) {
             sessions.getConfiguration().addInterceptor(new Sessions());
         }
         return bean;
@@ -70,9 +76,7 @@ final class MybatisCacheGuard implements BeanPostProcessor {
     private final class Sessions implements Interceptor {
         @Override
         public Object plugin(Object target) {
-            return target instanceof Executor && (usesJta || current.get().isPresent())
-                    ? Plugin.wrap(target, this)
-                    : target;
+            return target instanceof Executor ? Plugin.wrap(target, this) : target;
         }
 
         @Override
@@ -84,10 +88,7 @@ final class MybatisCacheGuard implements BeanPostProcessor {
             if (current.get().isPresent() && !session.isClosed()) {
                 forgetResults(session);
                 // Outside @Transactional, MyBatis commits the connection after each statement.
-                if (usesJta
-                        && call.getMethod().getName().equals("commit")
-                        && (boolean) call.getArgs()[0]
-                        && takesPart(session)) {
+                if (call.getMethod().getName().equals("commit") && (boolean) call.getArgs()[0] && takesPart(session)) {
                     call.getArgs()[0] = false;
                 }
             } else if (isMarkedForRollback()) {
@@ -103,22 +104,24 @@ final class MybatisCacheGuard implements BeanPostProcessor {
                     || !write.getConfiguration().isCacheEnabled()) {
                 return call.proceed();
             }
-            if (usesJta && TransactionSynchronizationManager.isSynchronizationActive()) {
+            if (TransactionSynchronizationManager.isSynchronizationActive()) {
                 TransactionSynchronizationManager.registerSynchronization(new ClearUnlessCommitted(write.getCache()));
             }
             if (global.isPresent() && takesPart((Executor) call.getTarget())) {
-                throw SharedCaches.refuse(
-                        global.get(),
-                        "the MyBatis cache " + write.getCache().getId(),
-                        "remove that cache, or set cacheEnabled=false");
+                String reason = "a write would change the MyBatis cache "
+                        + write.getCache().getId()
+                        + " before the transaction is decided: remove that cache, or set cacheEnabled=false";
+                // The application may catch the exception.
+                global.get().rollBack(reason);
+                throw new NotPreparableException(
+                        "transaction " + global.get().id() + " is rolled back: " + reason, null);
             }
             return call.proceed();
         }
     }
 
     private boolean isMarkedForRollback() {
-        return usesJta
-                && TransactionSynchronizationManager.isActualTransactionActive()
+        return TransactionSynchronizationManager.isActualTransactionActive()
                 && managers.get().stream().anyMatch(EnlistingManager::isMarkedForRollback);
     }
 

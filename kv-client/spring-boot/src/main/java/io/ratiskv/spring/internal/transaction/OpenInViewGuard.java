@@ -10,8 +10,8 @@ import org.springframework.core.env.MapPropertySource;
 /**
  * Disables {@code spring.jpa.open-in-view}, which Boot enables by default, if databases take part in global
  * transactions. With it, a request would keep the connection of its first query, and its later work would not be part
- * of any transaction. With JTA, it also lets Hibernate complete a transaction on another thread, where a called service
- * learns the decision.
+ * of any transaction. It also lets Hibernate complete a transaction on another thread, where a called service learns
+ * the decision.
  */
 final class OpenInViewGuard implements ApplicationContextInitializer<ConfigurableApplicationContext> {
     private static final String OPEN_IN_VIEW = "spring.jpa.open-in-view";
@@ -29,9 +29,8 @@ final class OpenInViewGuard implements ApplicationContextInitializer<Configurabl
                     "Remove " + OPEN_IN_VIEW + ", or " + DataSourceEnlister.DATABASES + ".*.",
                     null);
         }
-        Map<String, Object> defaults = TransactionSettings.usesJta(environment)
-                ? Map.of(OPEN_IN_VIEW, "false", "spring.jpa.properties." + JtaCoverage.TRACK_BY_THREAD, "false")
-                : Map.of(OPEN_IN_VIEW, "false");
+        Map<String, Object> defaults =
+                Map.of(OPEN_IN_VIEW, "false", "spring.jpa.properties." + JtaCoverage.TRACK_BY_THREAD, "false");
         environment.getPropertySources().addLast(new MapPropertySource("ratis-kv.transactions", defaults));
     }
 }

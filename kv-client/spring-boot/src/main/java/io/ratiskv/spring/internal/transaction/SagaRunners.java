@@ -1,24 +1,19 @@
 package io.ratiskv.spring.internal.transaction;
 
 import io.ratiskv.client.KvClient;
-import io.ratiskv.client.internal.defaults.Defaults;
-import io.ratiskv.spring.KvProperties;
 import io.ratiskv.spring.internal.support.ManagedResources;
 import io.ratiskv.spring.internal.support.StartupOutage;
 import io.ratiskv.transactions.saga.Saga;
 import io.ratiskv.transactions.saga.SagaRunner;
 import io.ratiskv.transactions.saga.Sagas;
 import java.time.Duration;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.SmartLifecycle;
 
 /** Runs the application's sagas for as long as the application is running. */
 final class SagaRunners implements SmartLifecycle {
-    private final Supplier<Stream<Saga<?>>> definitions;
+    private final ObjectProvider<Saga<?>> definitions;
     private final Sagas sagas;
     private final ObjectProvider<KvClient> client;
     private final Duration shutdownTimeout;
@@ -26,7 +21,7 @@ final class SagaRunners implements SmartLifecycle {
     private final ManagedResources resources = new ManagedResources("sagas");
 
     SagaRunners(
-            Supplier<Stream<Saga<?>>> definitions,
+            ObjectProvider<Saga<?>> definitions,
             Sagas sagas,
             ObjectProvider<KvClient> client,
             Duration shutdownTimeout,
@@ -38,26 +33,10 @@ final class SagaRunners implements SmartLifecycle {
         this.outage = outage;
     }
 
-    /** Applies the application's choice of endless retries, unless the definition has its own. */
-    static Saga<?> configured(Saga<?> saga, BeanFactory beans) {
-        KvProperties properties = beans.getBeanProvider(KvProperties.class).getIfAvailable();
-        if (properties == null || saga.endlessRetries().isPresent()) {
-            return saga;
-        }
-        Boolean chosen = properties.sagas().endlessRetries();
-        boolean endless = chosen != null
-                ? chosen
-                : beans.getBeanProvider(Defaults.class)
-                        .getIfAvailable(() -> Defaults.parse(properties.defaults()))
-                        .selects(Defaults.Change.ENDLESS_RETRIES, "ratis-kv.sagas.endless-retries");
-        return endless ? saga.withEndlessRetries(true) : saga;
-    }
-
     @Override
     public void start() {
         resources.start(
-                definitions
-                        .get()
+                definitions.stream()
                         .map(saga -> new ManagedResources.Resource("saga " + saga, () -> run(saga)))
                         .toList(),
                 outage);

@@ -3,19 +3,16 @@ package io.ratiskv.spring.internal.transaction;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.KvClient;
-import io.ratiskv.client.internal.defaults.Defaults;
 import io.ratiskv.spring.KvProperties;
 import io.ratiskv.spring.KvSetupException;
 import io.ratiskv.spring.KvTransactionInterceptor;
 import io.ratiskv.spring.KvWebClientTransactions;
 import io.ratiskv.spring.internal.frameworks.FrameworkName;
 import io.ratiskv.spring.internal.frameworks.FrameworkName.Scope;
-import io.ratiskv.spring.internal.support.ChosenDefaults;
 import io.ratiskv.spring.internal.support.DualWrites;
 import io.ratiskv.spring.internal.support.EnlistingManager;
 import io.ratiskv.spring.internal.support.ManagedResources;
 import io.ratiskv.spring.internal.support.StartupOutage;
-import io.ratiskv.spring.internal.support.StartupProblems;
 import io.ratiskv.telemetry.SagaMeters;
 import io.ratiskv.telemetry.TransactionMeters;
 import io.ratiskv.transactions.JtaTransactions;
@@ -29,7 +26,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.springframework.aop.config.AopConfigUtils;
@@ -49,7 +45,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplicat
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
@@ -58,7 +53,6 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.dao.support.PersistenceExceptionTranslator;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
-import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.jta.JtaTransactionManager;
@@ -77,22 +71,18 @@ public class TransactionConfiguration {
     }
 
     @Bean
-    static StartupProblems kvStartupProblems(Environment environment, ObjectProvider<Defaults> defaults) {
-        return new StartupProblems(environment, defaults);
-    }
-
-    @Bean
-    static SmartInitializingSingleton kvFrameworkCheck(
-            ConfigurableListableBeanFactory beans, StartupProblems problems) {
+    static SmartInitializingSingleton kvFrameworkCheck(ConfigurableListableBeanFactory beans) {
         return () -> {
             Set<Scope> scopes = EnumSet.of(Scope.ALL);
             if (TransactionalChecks.hasTransactions(beans)) {
                 scopes.add(Scope.GLOBAL);
-                scopes.add(beans.containsBean(TransactionalAdvisor.JTA_METHODS) ? Scope.JTA : Scope.DEPRECATED);
+            }
+            if (beans.containsBean(TransactionalAdvisor.JTA_METHODS)) {
+                scopes.add(Scope.JTA);
             }
             List<String> missing = FrameworkName.problems(scopes, beans.getBeanClassLoader());
             if (!missing.isEmpty()) {
-                problems.report(String.join(" ", missing), FrameworkName.REMEDY);
+                throw new KvSetupException(String.join(" ", missing), FrameworkName.REMEDY, null);
             }
         };
     }
@@ -134,24 +124,17 @@ public class TransactionConfiguration {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass({Transactions.class, ConnectionHolder.class})
-    static class LocalTransactions {
-        @Bean
-        static SynchronizationDeferral kvSynchronizationDeferral(ObjectProvider<Transactions> transactions) {
-            return new SynchronizationDeferral(new CurrentGlobalTransaction(transactions));
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass({Transactions.class, SqlSessionFactory.class})
     static class Mybatis {
         @Bean
         static MybatisCacheGuard kvMybatisCacheGuard(
+                ConfigurableListableBeanFactory beans,
                 ObjectProvider<Transactions> transactions,
-                ObjectProvider<EnlistingManager> managers,
-                Environment environment) {
+                ObjectProvider<EnlistingManager> managers) {
             return new MybatisCacheGuard(
-                    new CurrentGlobalTransaction(transactions), TransactionSettings.usesJta(environment), managers);
+                    new CurrentGlobalTransaction(transactions),
+                    () -> TransactionalChecks.hasTransactions(beans),
+                    managers);
         }
     }
 
@@ -196,7 +179,6 @@ public class TransactionConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass({Transactions.class, JtaTransactionManager.class})
     @ConditionalOnProperty(GROUP)
-    @Conditional(TransactionSettings.class)
     static class Jta {
         @Bean
         JtaTransactions kvJtaTransactions(Transactions transactions) {
@@ -210,14 +192,9 @@ public class TransactionConfiguration {
                 ConfigurableListableBeanFactory beans,
                 Environment environment,
                 ObjectProvider<TransactionExecutionListener> listeners,
-                ObjectProvider<PersistenceExceptionTranslator> translators,
-                KvProperties properties,
-                ObjectProvider<Defaults> defaults) {
+                ObjectProvider<PersistenceExceptionTranslator> translators) {
             KvJtaTransactionManager manager = new KvJtaTransactionManager(
-                    transactions,
-                    new CommitFailures(translators),
-                    new DualWrites(properties, defaults, transactions::current),
-                    JtaCoverage.usesJpa(beans));
+                    transactions, new CommitFailures(translators), JtaCoverage.usesJpa(beans));
             listeners.orderedStream().forEach(manager::addListener);
             Binder.get(environment)
                     .bind("spring.transaction.default-timeout", String.class)
@@ -279,15 +256,8 @@ public class TransactionConfiguration {
     static class Requests {
         @Bean
         @ConditionalOnProperty(name = JOIN, havingValue = "false", matchIfMissing = true)
-        UnjoinedRequestFilter kvUnjoinedRequestFilter(
-                CurrentGlobalTransaction current, Environment environment, ObjectProvider<Defaults> defaults) {
-            return new UnjoinedRequestFilter(
-                    current,
-                    ChosenDefaults.isOn(
-                            "ratis-kv.transactions.refuse-unjoined-writes",
-                            Defaults.Change.REFUSE_UNJOINED_WRITES,
-                            environment,
-                            defaults));
+        UnjoinedRequestFilter kvUnjoinedRequestFilter(CurrentGlobalTransaction current) {
+            return new UnjoinedRequestFilter(current);
         }
 
         @Bean
@@ -322,11 +292,9 @@ public class TransactionConfiguration {
                 KvClient client,
                 KvProperties properties,
                 ObjectProvider<SagaMetrics> metrics,
-                ObjectProvider<Defaults> defaults,
                 CurrentGlobalTransaction global) {
-            DualWrites writes = new DualWrites(properties, defaults, global);
             return Sagas.of(client, TransactionNamespace.of(properties), metrics.getIfAvailable(() -> SagaMetrics.NONE))
-                    .guardedBy(writes.refuses() ? global::get : Optional::empty, writes::check);
+                    .guardedBy(global::get, new DualWrites(global)::check);
         }
 
         @Bean
@@ -339,11 +307,7 @@ public class TransactionConfiguration {
                 Environment environment,
                 BeanFactory beans) {
             return new SagaRunners(
-                    () -> definitions.stream().<Saga<?>>map(saga -> SagaRunners.configured(saga, beans)),
-                    sagas,
-                    client,
-                    ManagedResources.shutdownTimeout(environment),
-                    StartupOutage.of(beans));
+                    definitions, sagas, client, ManagedResources.shutdownTimeout(environment), StartupOutage.of(beans));
         }
     }
 

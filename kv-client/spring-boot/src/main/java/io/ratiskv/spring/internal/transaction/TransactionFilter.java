@@ -4,7 +4,6 @@ import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.transactions.Joined;
 import io.ratiskv.transactions.TransactionHeaders;
 import io.ratiskv.transactions.Transactions;
-import io.ratiskv.transactions.internal.http.CallTarget;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -15,7 +14,6 @@ import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.Collections;
-import java.util.Enumeration;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -124,14 +122,6 @@ final class TransactionFilter extends OncePerRequestFilter {
     private static final class SynchronousRequest extends HttpServletRequestWrapper {
         SynchronousRequest(HttpServletRequest request) {
             super(request);
-        }
-
-        /** A handler that forwards its headers, even to the same path, expects no vote. */
-        @Override
-        public Enumeration<String> getHeaderNames() {
-            return Collections.enumeration(Collections.list(super.getHeaderNames()).stream()
-                    .filter(name -> !name.equalsIgnoreCase(CallTarget.HEADER))
-                    .toList());
         }
 
         @Override

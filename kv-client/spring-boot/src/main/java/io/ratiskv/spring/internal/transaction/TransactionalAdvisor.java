@@ -2,12 +2,10 @@ package io.ratiskv.spring.internal.transaction;
 
 import io.ratiskv.spring.KvTransactional;
 import io.ratiskv.spring.internal.support.AsyncResults;
-import io.ratiskv.transactions.Transactions;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -16,8 +14,6 @@ import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.Pointcut;
 import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.support.AopUtils;
@@ -35,11 +31,8 @@ final class TransactionalAdvisor implements PointcutAdvisor, Ordered {
 
     static final String JTA_METHODS = "kvJtaMethods";
 
-    private static final Logger LOG = LoggerFactory.getLogger(KvTransactional.class);
-
     private final ConfigurableBeanFactory beans;
-    private final Supplier<Transactions> transactions;
-    private final Supplier<Optional<JtaMethods>> jta;
+    private final Supplier<JtaMethods> jta;
     private final MethodInterceptor interceptor = this::invoke;
     private final Pointcut pointcut = new AnnotatedMethods();
 
@@ -57,18 +50,10 @@ final class TransactionalAdvisor implements PointcutAdvisor, Ordered {
     /** How a method has ended without causing a rollback. */
     private record Result(@Nullable Object value, @Nullable Exception thrown) {}
 
-    /** Ends a block whose method has chosen to roll back. As with {@code @Transactional} alone, its result stands. */
-    private static final class Withdrawn extends RuntimeException {
-        private static final long serialVersionUID = 1;
-    }
-
     TransactionalAdvisor(ConfigurableBeanFactory beans) {
         this.beans = beans;
         // Advisors are created before all ordinary beans.
-        this.transactions = SingletonSupplier.of(() -> beans.getBean(Transactions.class));
-        this.jta = SingletonSupplier.of(() -> beans.containsBean(JTA_METHODS)
-                ? Optional.of(beans.getBean(JTA_METHODS, JtaMethods.class))
-                : Optional.empty());
+        this.jta = SingletonSupplier.of(() -> beans.getBean(JTA_METHODS, JtaMethods.class));
     }
 
     @Override
@@ -94,16 +79,12 @@ final class TransactionalAdvisor implements PointcutAdvisor, Ordered {
         Class<?> beanClass = AopUtils.getTargetClass(Objects.requireNonNull(call.getThis()));
         TransactionalMethod method =
                 TransactionalMethod.find(call.getMethod(), beanClass).orElseThrow();
-        Optional<Duration> timeout = method.timeout(beans);
+        Duration timeout = method.timeout(beans).orElse(Duration.ZERO);
         Result[] result = {new Result(null, null)};
         Callable<Result> body = () -> result[0] = proceed(call, method);
         try (RunningMethod running =
                 RunningMethod.enter(ClassUtils.getQualifiedMethodName(call.getMethod(), beanClass))) {
-            if (jta.get().isPresent()) {
-                jta.get().get().run(method, beanClass, running, timeout.orElse(Duration.ZERO), body);
-            } else {
-                runBlock(method, running, timeout.orElse(Transactions.TIMEOUT), body);
-            }
+            jta.get().run(method, beanClass, running, timeout, body);
         } catch (RuntimeException notCommitted) {
             if (result[0].thrown() != null) {
                 notCommitted.addSuppressed(result[0].thrown());
@@ -115,24 +96,6 @@ final class TransactionalAdvisor implements PointcutAdvisor, Ordered {
             throw thrown;
         }
         return result[0].value();
-    }
-
-    private void runBlock(TransactionalMethod method, RunningMethod running, Duration timeout, Callable<?> body)
-            throws Exception {
-        boolean isOutermost = transactions.get().current().isEmpty();
-        try {
-            transactions.get().run(timeout, t -> {
-                body.call();
-                if (running.isRolledBack()) {
-                    t.rollBack("the local transaction of " + method.name() + " was rolled back");
-                    if (isOutermost) {
-                        throw new Withdrawn();
-                    }
-                }
-            });
-        } catch (Withdrawn asked) {
-            LOG.debug("{} has rolled back its own transaction", method.name(), asked);
-        }
     }
 
     private static Result proceed(MethodInvocation call, TransactionalMethod method) throws Exception {

@@ -14,8 +14,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -38,8 +36,6 @@ import org.springframework.util.ReflectionUtils;
  * It is also active without {@code kv-transactions}, and uses classes of that library only after it has found them.
  */
 final class TransactionalChecks implements BeanPostProcessor, PriorityOrdered, SmartInitializingSingleton {
-    private static final Logger LOG = LoggerFactory.getLogger(KvTransactional.class);
-
     private final ConfigurableListableBeanFactory beans;
     private final Map<Class<?>, List<TransactionalMethod>> checked = new ConcurrentHashMap<>();
     /** Only beans that the container has created: a mock that a test has registered needs no proxy. */
@@ -101,22 +97,13 @@ final class TransactionalChecks implements BeanPostProcessor, PriorityOrdered, S
         requireInterceptable(transactional, type);
         requireSynchronous(transactional, type);
         requireSameRollbackRules(transactional);
-        if (!hasTransactions(beans)) {
+        if (!beans.containsBean(TransactionalAdvisor.JTA_METHODS)) {
             throw transactional.refusal(
                     "needs global transactions, which are not set up.",
-                    "Add the dependency io.ratiskv:kv-transactions, and set ratis-kv.transactions.group.");
+                    "Add the dependencies io.ratiskv:kv-transactions and org.springframework:spring-tx, and set"
+                            + " ratis-kv.transactions.group, also if the application defines the bean Transactions.");
         }
-        if (beans.containsBean(TransactionalAdvisor.JTA_METHODS)) {
-            requireJoining(transactional);
-        } else if (transactional.overridesClass()
-                && annotation(transactional.method(), LOCAL_ANNOTATION)
-                        .getValue("readOnly", Boolean.class)
-                        .orElse(false)) {
-            LOG.warn(
-                    "@KvTransactional on {} is read-only because of its class, so its changes to entities are lost"
-                            + " while the rest commits. Put @Transactional on the method, or use the JTA manager.",
-                    transactional.name());
-        }
+        requireJoining(transactional);
         Duration timeout = transactional.timeout(beans).orElse(Transactions.TIMEOUT);
         if (timeout.isNegative() || timeout.isZero() || timeout.compareTo(Transactions.TIMEOUT_MAX) > 0) {
             throw transactional.refusal("has the timeout " + timeout + ".", "Set a timeout above 0 and up to 10m.");

@@ -1,7 +1,6 @@
 package io.ratiskv.spring.internal.transaction;
 
 import io.ratiskv.transactions.TransactionHeaders;
-import io.ratiskv.transactions.internal.http.CallTarget;
 import io.ratiskv.transactions.internal.jdbc.UnjoinedRequest;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -10,7 +9,6 @@ import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.Enumeration;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,20 +20,15 @@ import org.springframework.web.filter.OncePerRequestFilter;
  */
 final class UnjoinedRequestFilter extends OncePerRequestFilter {
     private static final Logger LOG = LoggerFactory.getLogger(UnjoinedRequestFilter.class);
-    private static final String CAUSE =
-            "the request belongs to a global transaction that this service does not join: set"
-                    + " ratis-kv.transactions.join=true, or send the request without the header "
+    private static final String REASON =
+            "a write is refused, because the request belongs to a global transaction that this service does not join:"
+                    + " set ratis-kv.transactions.join=true, or send the request without the header "
                     + TransactionHeaders.TRANSACTION;
-    private static final String REASON = "a write is refused, because " + CAUSE;
 
     private final CurrentGlobalTransaction current;
-    private final boolean refusesAll;
-    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-    /** @param refusesAll false to refuse only a caller that is known to expect a vote, and so would roll back anyway */
-    UnjoinedRequestFilter(CurrentGlobalTransaction current, boolean refusesAll) {
+    UnjoinedRequestFilter(CurrentGlobalTransaction current) {
         this.current = current;
-        this.refusesAll = refusesAll;
     }
 
     /** An earlier filter of the application may have joined. */
@@ -48,21 +41,16 @@ final class UnjoinedRequestFilter extends OncePerRequestFilter {
     @Override
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {
-        boolean refuses = refusesAll
-                || CallTarget.matches(
-                        request.getHeader(CallTarget.HEADER), request.getHeader("Host"), request.getRequestURI());
-        UnjoinedRequest unjoined = UnjoinedRequest.enter(refuses ? REASON : null);
+        UnjoinedRequest unjoined = UnjoinedRequest.enter(REASON);
         try (unjoined) {
             chain.doFilter(new ObservedRequest(request), response);
         } catch (ServletException | RuntimeException e) {
-            if (!refuses || !unjoined.hasTriedToWrite() || response.isCommitted()) {
+            if (!unjoined.hasTriedToWrite() || response.isCommitted()) {
                 throw e;
             }
             LOG.debug("The handler has failed after a refused write", e);
         }
-        if (unjoined.hasTriedToWrite() && !refuses && !hasWarned.getAndSet(true)) {
-            LOG.warn("{} commits on its own, although {}. This is logged once.", request.getRequestURI(), CAUSE);
-        } else if (unjoined.hasTriedToWrite() && refuses) {
+        if (unjoined.hasTriedToWrite()) {
             LOG.warn("{} {}: {}", request.getMethod(), request.getRequestURI(), REASON);
             if (!response.isCommitted()) {
                 // Spring Boot's error page would omit the reason.
