@@ -24,8 +24,8 @@ interface Application extends AutoCloseable {
     record Violation(String invariant, String evidence) {}
 
     /**
-     * Creates the databases and users, and starts the services with the cluster's release, and then the load. Unless
-     * that is release 0.4, they have its defaults from the start. If it has token login, one service uses that.
+     * Creates the databases and users, and starts the services with the cluster's release, and then the load. One
+     * service logs in with a token.
      */
     void start();
 
@@ -37,12 +37,6 @@ interface Application extends AutoCloseable {
 
     /** Redeploys the services with the libraries of this release, as the upgrade notes say. */
     void upgrade(Release release);
-
-    /** Sets the {@code defaults} of their release for all services and sync files, and redeploys them. */
-    void adoptDefaults();
-
-    /** Redeploys one service with a token file instead of its certificate. */
-    void adoptTokens();
 
     /** Returns the URL of each process's Prometheus metrics by its name. They stay the same after {@link #start}. */
     Map<String, String> metrics();
@@ -70,14 +64,13 @@ interface Application extends AutoCloseable {
     void stopForRestore();
 
     /**
-     * Starts and reconnects the services: steps 3 to 5 of "After a restore", during which the cluster is paused. On
-     * release 0.4, it is all of "Reconnect the services".
+     * Starts and reconnects the services: steps 3 to 5 of "After a restore", during which the cluster is paused.
      *
      * @param restored the store has every write that was acknowledged before this time, and may lack any later one
      */
     void reconnect(Instant restored);
 
-    /** Takes step 7 of "After a restore", once the restore is accepted. It is called on release 0.4 too. */
+    /** Takes step 7 of "After a restore", once the restore is accepted. */
     void finishRestore();
 
     @Override

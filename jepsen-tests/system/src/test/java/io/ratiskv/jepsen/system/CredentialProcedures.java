@@ -5,7 +5,6 @@ import static io.ratiskv.jepsen.system.MemberProcedures.any;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
@@ -29,16 +28,13 @@ final class CredentialProcedures {
     }
 
     List<Procedure> all() {
-        List<Procedure> all = new ArrayList<>(List.of(
+        return List.of(
                 new Procedure("renew", this::renew),
                 new Procedure("rotate-members-ca", random -> rotateMembers()),
                 new Procedure("rotate-users-ca", this::rotateUsers),
                 new Procedure("revoke", this::revoke),
-                new Procedure("disable-users", this::disableUsers)));
-        if (Release.underTest().hasTokens()) {
-            all.add(new Procedure("rotate-signing-key", this::rotateSigningKey));
-        }
-        return all;
+                new Procedure("disable-users", this::disableUsers),
+                new Procedure("rotate-signing-key", this::rotateSigningKey));
     }
 
     /** All holders get certificates that are about to expire, connect with them, and renew them in time. */
@@ -136,10 +132,7 @@ final class CredentialProcedures {
         cluster.issue(user);
         Path latest = keepAcceptedCopy(user, "after-renewal");
         String file = cluster.issued(user).resolve("tls.crt").toString();
-        if (cluster.release().is04()) {
-            cluster.kvctl().run("cert", "revoke", file);
-            cluster.issue(user);
-        } else if (random.nextBoolean()) {
+        if (random.nextBoolean()) {
             cluster.kvctl().run("user", "revoke-certificates", user);
             cluster.issue(user);
         } else {

@@ -112,9 +112,7 @@ final class MemberProcedures {
     /** The founder has kept its first settings. Half of the time, the others do not reach it before it decides. */
     private void wipeFounder(Random random) {
         Member founder = founder();
-        if (!cluster.release().is04()) {
-            founder.set("cluster.founder-wait", random.nextBoolean() ? "0s" : "3s");
-        }
+        founder.set("cluster.founder-wait", random.nextBoolean() ? "0s" : "3s");
         wipe(founder);
     }
 
@@ -135,10 +133,6 @@ final class MemberProcedures {
     }
 
     void rollingRestart() {
-        if (cluster.release().is04()) {
-            // Its manual asks to keep this setting "reasonably up to date", and a setting changes with a restart.
-            cluster.updatePeers();
-        }
         for (Member member : cluster.members()) {
             cluster.stop(member);
             cluster.start(member);

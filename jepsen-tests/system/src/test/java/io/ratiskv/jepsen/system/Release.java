@@ -18,11 +18,10 @@ import java.util.stream.Stream;
 /**
  * The programs, libraries and alerting rules of a built checkout.
  *
- * @param version such as {@code 0.5.0-SNAPSHOT}
+ * @param version such as {@code 0.9.0-SNAPSHOT}
  */
 record Release(Path root, String version) {
     private static final Pattern VERSION = Pattern.compile("<version>([^<]+)</version>");
-    private static final Pattern DEFAULTS = Pattern.compile("ratis-kv\\.defaults=(\\d+\\.\\d+)");
 
     /** Returns the release under test: {@code -Dsystem.release}, or this checkout. */
     static Release underTest() {
@@ -46,23 +45,9 @@ record Release(Path root, String version) {
         return new Release(root.toAbsolutePath().normalize(), version.group(1));
     }
 
-    /** Returns whether this is release 0.4, whose manual describes some procedures differently. */
-    boolean is04() {
-        return version.startsWith("0.4.");
-    }
-
-    /** Returns whether this release has token login and {@code kvctl apply}. */
-    boolean hasTokens() {
-        return !is04() && !version.startsWith("0.5.");
-    }
-
-    /** Returns the newest value of {@code defaults} in the manual. A release that changes no default adds none. */
-    String defaults() {
-        Matcher value = DEFAULTS.matcher(TextFiles.read(root.resolve("docs/reference/defaults.md")));
-        if (!value.find()) {
-            throw new IllegalStateException("the manual in " + root + " shows no value of ratis-kv.defaults");
-        }
-        return value.group(1);
+    /** Returns whether this is release 0.8, whose manual tells every application and sync file to set defaults. */
+    boolean needsDefaults() {
+        return version.startsWith("0.8.");
     }
 
     Path kvctl() {

@@ -15,8 +15,6 @@ import tools.jackson.databind.json.JsonMapper;
 /** Does with {@code kvctl} what messages and the manual tell the shop's operator to do for jobs, sagas and branches. */
 final class Remedies {
     private static final Pattern SYNC_COMMAND = Pattern.compile("'kvctl (sync (?:resume|repair) FILE [^']+)'");
-    private static final Pattern LOST_COLUMNS =
-            Pattern.compile("table (\\w+) no longer has the captured columns \\[([\\w, ]+)\\](?=.* allow NULL)");
 
     private final Cluster cluster;
     private final Path syncFile;
@@ -33,10 +31,6 @@ final class Remedies {
 
     /** See {@link Application#remedy}. A command may fail because the message is out of date; the judge looks again. */
     boolean apply(String message) {
-        Matcher lost = LOST_COLUMNS.matcher(message);
-        while (lost.find()) {
-            List.of(lost.group(2).split(", ")).forEach(column -> allowNull(lost.group(1), column));
-        }
         Matcher command = SYNC_COMMAND.matcher(message);
         if (command.find()) {
             // The job, doctor and the other jobs of a set all print the same remedy.
@@ -50,21 +44,6 @@ final class Remedies {
             return succeeds(words.toArray(String[]::new));
         }
         return message.matches("(?is)(?=.*saga)(?=.*stuck).*") && resolveStuckSagas();
-    }
-
-    /** The copies that release 0.4 has generated have the source's NOT NULL. */
-    private void allowNull(String table, String column) {
-        for (Database target : List.of(orders, billing)) {
-            for (List<String> type :
-                    target.rows("SELECT data_type FROM information_schema.columns WHERE is_nullable = 'NO'"
-                            + " AND table_schema = 'mirror' AND table_name = '" + table + "' AND column_name = '"
-                            + column + "'")) {
-                String change = target.isPostgres()
-                        ? "ALTER " + column + " DROP NOT NULL"
-                        : "MODIFY " + column + " " + type.get(0);
-                target.migrate("ALTER TABLE mirror." + table + " " + change);
-            }
-        }
     }
 
     /** Checks the service of each stuck saga's pivot: continues the saga if that has taken effect, or else undoes it. */
@@ -93,12 +72,9 @@ final class Remedies {
     /**
      * Finishes the branches that a restore has left in doubt. It commits those of the transactions that have committed
      * in a database or were reported as committed, and rolls back the others.
-     *
-     * @param options {@code --former-cluster NAME} if the release needs it
      */
-    void finishBranches(Set<String> reportedCommits, String... options) {
+    void finishBranches(Set<String> reportedCommits) {
         List<String> command = withDatabases("tx", "recover");
-        command.addAll(List.of(options));
         for (JsonNode branch : rows("branch", command)) {
             if (branch.path("state").asString().equals("other cluster")
                     && (reportedCommits.contains(branch.path("transaction").asString())

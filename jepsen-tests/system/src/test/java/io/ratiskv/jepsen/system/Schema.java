@@ -176,10 +176,8 @@ final class Schema {
     /**
      * Does the monthly upkeep of PostgreSQL's table {@code visits}: drops the partition that was detached last month,
      * detaches the oldest one, attaches the one that was loaded last month, and loads the next.
-     *
-     * @param wasOn04 whether a table may have the trigger of release 0.4, which the upgrade notes say to drop first
      */
-    void rotatePartitions(Random random, boolean wasOn04) {
+    void rotatePartitions(Random random) {
         int now = ++month;
         String table = anyTable(random);
         migrate(table, columns(table).get(0), () -> {
@@ -187,9 +185,6 @@ final class Schema {
                     source,
                     "CREATE TABLE visits_%1$d (LIKE visits INCLUDING ALL); INSERT INTO visits_%1$d VALUES (1, %1$d)"
                             .formatted(now + 1));
-            if (wasOn04) {
-                run(source, "DROP TRIGGER IF EXISTS \"kv_orders-tables_rows\" ON visits_" + now);
-            }
             run(source, "ALTER TABLE visits ATTACH PARTITION visits_%1$d FOR VALUES IN (%1$d)".formatted(now));
             run(source, "DROP TABLE IF EXISTS visits_" + (now - 3));
             run(source, "ALTER TABLE visits DETACH PARTITION visits_" + (now - 2));

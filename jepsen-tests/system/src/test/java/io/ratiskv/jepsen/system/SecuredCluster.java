@@ -57,9 +57,7 @@ final class SecuredCluster implements Cluster, AutoCloseable {
     void install(int size) {
         kvctl().run("cert", "init");
         issue(ADMIN);
-        if (release.hasTokens()) {
-            trustIssuer();
-        }
+        tokens.memberSettings().forEach(this::set);
         List<Member> founders = new ArrayList<>();
         while (founders.size() < size) {
             founders.add(newHost(nextName()));
@@ -124,11 +122,6 @@ final class SecuredCluster implements Cluster, AutoCloseable {
         return access.boundUsers();
     }
 
-    /** Makes the members accept the tokens from their next start. */
-    void trustIssuer() {
-        tokens.memberSettings().forEach(this::set);
-    }
-
     /** Follows "Users and queues from a file". The dry run fails if a difference remains. */
     private void applyAccess() {
         String file =
@@ -175,21 +168,14 @@ final class SecuredCluster implements Cluster, AutoCloseable {
 
     private void addUsers(Map<String, List<String>> grantsByUser) {
         List<String> names = grantsByUser.keySet().stream().sorted().toList();
-        List<String> commands = new ArrayList<>();
         for (String name : names) {
             List<String> grants = new ArrayList<>(grantsByUser.getOrDefault(name, List.of()));
             grants.add("read-write " + probeKey(name));
             for (String grant : grants) {
                 access.grant(name, grant);
-                commands.add("role grant " + name + " " + grant);
             }
-            commands.add("user add " + name + " --role " + name);
         }
-        if (release.hasTokens()) {
-            applyAccess();
-        } else {
-            kvctl().batch(commands);
-        }
+        applyAccess();
         names.forEach(this::issue);
         users.addAll(names);
     }
@@ -254,7 +240,7 @@ final class SecuredCluster implements Cluster, AutoCloseable {
     }
 
     /** Sets {@code cluster.peers} of all members to the current ones. */
-    void updatePeers() {
+    private void updatePeers() {
         String peers = members.stream()
                 .map(member -> member.name() + "=" + member.raft() + "/" + member.client())
                 .collect(Collectors.joining(","));

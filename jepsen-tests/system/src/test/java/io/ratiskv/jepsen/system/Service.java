@@ -38,7 +38,6 @@ final class Service implements AutoCloseable {
     private final Path directory;
     private final List<ServerProcess> instances = new ArrayList<>();
     private int deployments;
-    private boolean isOn04;
     private volatile String address = "http://127.0.0.1:" + FreePorts.free();
 
     Service(String name, Class<?> main, Path directory) {
@@ -82,11 +81,6 @@ final class Service implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        if (isOn04 && !release.is04()) {
-            // As the upgrade notes say: in an orderly shutdown, that release hands over a lock that is still in use.
-            instances.remove(0).kill();
-        }
-        isOn04 = release.is04();
         stopAllBut(1);
     }
 

@@ -98,7 +98,6 @@ final class Shop implements Application {
             management.endpoints.web.exposure.include=health,prometheus
             management.endpoint.health.show-details=always
             ratis-kv.transactions.group=shop
-            ratis-kv.transactions.jta=true
             ratis-kv.transactions.databases.SELF=dataSource
             ratis-kv.sync.capture-sets.SELF-tables.exclude=inbox,orders,payments,shipments,transfers
             ratis-kv.sync.follow-sets.SELF-mirror.source=PEER-tables
@@ -149,9 +148,6 @@ final class Shop implements Application {
     private @Nullable Books books;
     private @Nullable Remedies remedies;
     private Release release;
-    private boolean wasOn04;
-    private String defaults = "";
-    private String clusterId = "";
 
     Shop(Cluster cluster, Path directory, Journal journal) {
         this.cluster = cluster;
@@ -171,13 +167,10 @@ final class Shop implements Application {
         } catch (IOException | SQLException | InterruptedException e) {
             throw new IllegalStateException("the shop cannot be installed", e);
         }
-        release = cluster.release();
-        if (!release.is04()) {
+        if (release.needsDefaults()) {
             selectDefaults();
         }
-        if (release.hasTokens()) {
-            selectTokenLogin();
-        }
+        tokenFiles.put(billing, cluster.addTokenLogin(billing.name()));
         deployBoth();
         resources.push(customers);
         customers.start(schemas);
@@ -274,7 +267,7 @@ final class Shop implements Application {
                 migration("rename-table", Schema::renameTable),
                 migration("recreate-table", Schema::recreateTable),
                 migration("drop-table", Schema::dropTable),
-                new Procedure("rotate-partitions", random -> schemas.get(0).rotatePartitions(random, wasOn04)));
+                new Procedure("rotate-partitions", random -> schemas.get(0).rotatePartitions(random)));
     }
 
     /** Applies a migration to both schemas. */
@@ -303,7 +296,6 @@ final class Shop implements Application {
     private void deployBoth() {
         deploy(billing);
         deploy(orders);
-        clusterId = cluster.id();
     }
 
     private void deploy(Service service) {
@@ -317,39 +309,19 @@ final class Shop implements Application {
         } else {
             all.add("ratis-kv.certificates=" + tls);
         }
-        if (!defaults.isEmpty()) {
-            all.add("ratis-kv.defaults=" + defaults);
-        }
         service.deploy(release, all);
     }
 
     @Override
     public void upgrade(Release next) {
-        wasOn04 = release.is04();
         release = next;
         deployBoth();
     }
 
-    @Override
-    public void adoptDefaults() {
-        selectDefaults();
-        deployBoth();
-    }
-
+    /** The settings remain after an upgrade, because one configuration must serve both releases. */
     private void selectDefaults() {
-        defaults = release.defaults();
-        String jobs = TextFiles.read(syncFile).replaceFirst("^defaults: .*\n", "");
-        TextFiles.write(syncFile, "defaults: \"" + defaults + "\"\n" + jobs);
-    }
-
-    @Override
-    public void adoptTokens() {
-        selectTokenLogin();
-        deploy(billing);
-    }
-
-    private void selectTokenLogin() {
-        tokenFiles.put(billing, cluster.addTokenLogin(billing.name()));
+        properties.values().forEach(all -> all.add("ratis-kv.defaults=0.7"));
+        TextFiles.write(syncFile, "defaults: \"0.7\"\n" + TextFiles.read(syncFile));
     }
 
     @Override
@@ -404,29 +376,19 @@ final class Shop implements Application {
                 .filter(Response::isOk)
                 .map(Response::body)
                 .collect(Collectors.toSet());
-        if (release.is04()) {
-            operator.finishBranches(reportedCommits, "--former-cluster", clusterId);
-            operator.repeatSignals();
-            deployBoth();
-        } else {
-            deployBoth();
-            operator.finishBranches(reportedCommits);
-            operator.repeatSignals();
-            // The outbox starts and signals the forgotten sagas again once the pause ends.
-            journal.note(operator.traces("forgotten").size() + " steps belong to forgotten sagas");
-        }
+        deployBoth();
+        operator.finishBranches(reportedCommits);
+        operator.repeatSignals();
+        // The outbox starts and signals the forgotten sagas again once the pause ends.
+        journal.note(operator.traces("forgotten").size() + " steps belong to forgotten sagas");
         customers.resume();
     }
 
     @Override
     public void finishRestore() {
-        if (!release.is04()) {
-            Await.until(
-                    "kvctl saga traces to list no forgotten or contradicted step",
-                    () -> requireNonNull(remedies)
-                            .traces("forgotten|contradicts")
-                            .isEmpty());
-        }
+        Await.until(
+                "kvctl saga traces to list no forgotten or contradicted step",
+                () -> requireNonNull(remedies).traces("forgotten|contradicts").isEmpty());
     }
 
     @Override

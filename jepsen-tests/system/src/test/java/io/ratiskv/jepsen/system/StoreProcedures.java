@@ -35,18 +35,11 @@ final class StoreProcedures {
                 new Procedure("restore-archive", this::restoreArchive));
     }
 
-    /** Returns the procedures that lead from one release to another, in their order. */
-    List<Procedure> upgradeBetween(Release previous, Release next) {
-        List<Procedure> all = new ArrayList<>(List.of(
+    /** Returns the procedures that lead from the previous release to this one, in their order. */
+    List<Procedure> upgradeTo(Release next) {
+        return List.of(
                 new Procedure("upgrade", random -> upgrade(next)),
-                new Procedure("activate-format", random -> activateFormat())));
-        if (previous.is04() || !previous.defaults().equals(next.defaults())) {
-            all.add(new Procedure("set-defaults", random -> site.application().adoptDefaults()));
-        }
-        if (!previous.hasTokens()) {
-            all.add(new Procedure("adopt-tokens", random -> adoptTokens()));
-        }
-        return all;
+                new Procedure("activate-format", random -> activateFormat()));
     }
 
     /** "A disk is full": another client uses up the quota, and the operator deletes its keys. */
@@ -120,9 +113,8 @@ final class StoreProcedures {
         site.application().stopForRestore();
     }
 
-    /** "Restore", to one or three of the hosts, and "After a restore". Release 0.4 has no pause and no report. */
+    /** "Restore", to one or three of the hosts, and "After a restore". */
     private void restore(List<String> source, Instant restored, Random random) {
-        boolean pauses = !cluster.release().is04();
         List<Member> former = cluster.members();
         List<String> report = new ArrayList<>(List.of("restore", "report"));
         for (Member member : former) {
@@ -134,10 +126,7 @@ final class StoreProcedures {
             List<String> command = new ArrayList<>(List.of("snapshot", "restore"));
             command.addAll(source);
             command.addAll(List.of("--data-dir", member.data().toString(), "--member", member.name()));
-            command.addAll(List.of("--new-cluster-id", cluster.id()));
-            if (pauses) {
-                command.add("--paused");
-            }
+            command.addAll(List.of("--new-cluster-id", cluster.id(), "--paused"));
             cluster.kvctl().run(command.toArray(String[]::new));
         }
         cluster.startMembers();
@@ -145,16 +134,12 @@ final class StoreProcedures {
         if (cluster.members().size() > 1) {
             cluster.kvctl().run("check");
         }
-        if (pauses) {
-            cluster.kvctl().run(report.toArray(String[]::new));
-        }
+        cluster.kvctl().run(report.toArray(String[]::new));
         cluster.restartGateway();
         cluster.restartArchiver();
         site.application().reconnect(restored);
-        if (pauses) {
-            cluster.kvctl().run("restore", "report");
-            cluster.kvctl().run("restore", "accept");
-        }
+        cluster.kvctl().run("restore", "report");
+        cluster.kvctl().run("restore", "accept");
         site.application().finishRestore();
     }
 
@@ -168,13 +153,6 @@ final class StoreProcedures {
         cluster.restartGateway();
         cluster.restartArchiver();
         site.application().upgrade(next);
-    }
-
-    /** "Login with signed tokens". The applied file takes over the users and roles that commands have created. */
-    private void adoptTokens() {
-        cluster.trustIssuer();
-        new MemberProcedures(cluster).rollingRestart();
-        site.application().adoptTokens();
     }
 
     private void activateFormat() {

@@ -112,9 +112,7 @@ class SystemIT {
     }
 
     private List<Procedure> upgrade(Site site) {
-        return Release.previous()
-                .map(previous -> new StoreProcedures(site).upgradeBetween(previous, release))
-                .orElse(List.of());
+        return new StoreProcedures(site).upgradeTo(release);
     }
 
     /** With {@code old.build}, the seeds in {@code system.old-seeds} begin on it; by default, all do. */
