@@ -165,7 +165,6 @@ public record KvProperties(
      * @param timesToLive overrides of {@code timeToLive}, by cache name
      * @param timeout how long a caller waits for a lookup or a write
      * @param format how values are encoded
-     * @param legacyKeys whether instances of release 0.2 can share the caches
      * @param serialFilter the {@link java.io.ObjectInputFilter} pattern of the classes that the Java format may load,
      *     or null to allow all
      */
@@ -175,7 +174,6 @@ public record KvProperties(
             @DefaultValue Map<String, Duration> timesToLive,
             @DefaultValue("1s") Duration timeout,
             @DefaultValue("JAVA") Format format,
-            @DefaultValue("true") boolean legacyKeys,
             @Nullable String serialFilter) {
         /** How values are stored. */
         public enum Format {
@@ -191,7 +189,7 @@ public record KvProperties(
 
         /** Uses the defaults for all other properties. */
         public Cache(@Nullable String prefix, Duration timeToLive) {
-            this(prefix, timeToLive, Map.of(), Duration.ofSeconds(1), Format.JAVA, true, null);
+            this(prefix, timeToLive, Map.of(), Duration.ofSeconds(1), Format.JAVA, null);
         }
     }
 

@@ -154,7 +154,7 @@ class KvSyncAutoConfigurationTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            name=shop                                |       | 1
+            name=shop                                |       | 0
             defaults=0.4                             | true  | 0
             defaults=0.5                             | true  | 0
             defaults=0.5 sync.follows.a.strict=false | false | 0

@@ -13,8 +13,8 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * The classes, fields and methods of other frameworks that the compiler cannot check, because they are private, in an
- * optional library, or recognized on the call stack. That includes the names that {@code Routes}, {@code IdGenerators}
- * and {@code IndependentWork} of {@code kv-transactions} use.
+ * optional library, or recognized on the call stack. That includes the names that {@code Routes} and
+ * {@code IdGenerators} of {@code kv-transactions} use.
  */
 public enum FrameworkName {
     SESSION_HOLDER(Use.SESSIONS, Library.ORM, "EntityManagerHolder", "getEntityManager()"),
@@ -36,8 +36,6 @@ public enum FrameworkName {
     FACTORY_OPTIONS(
             Use.CACHES, Library.HIBERNATE, "engine.spi.SessionFactoryImplementor", "getSessionFactoryOptions()"),
     HAS_QUERY_CACHE(Use.CACHES, Library.HIBERNATE, "boot.spi.SessionFactoryOptions", "isQueryCacheEnabled()"),
-    ACTIONS(Use.CACHES, Library.HIBERNATE, "engine.spi.SessionImplementor", "getActionQueue()"),
-    HAS_LATE_ACTIONS(Use.CACHES, Library.HIBERNATE, "engine.spi.ActionQueue", "hasAfterTransactionActions()"),
     PLUGIN_TARGET(Use.CACHES, Library.MYBATIS, "plugin.Plugin", "target"),
     MAPPER_CACHE_MANAGER(Use.CACHES, Library.MYBATIS, "executor.CachingExecutor", "tcm"),
     MAPPER_CACHES(Use.CACHES, Library.MYBATIS, "cache.TransactionalCacheManager", "transactionalCaches"),
@@ -51,20 +49,6 @@ public enum FrameworkName {
     SET_DELEGATE(Use.ROUTING, Library.JDBC, "datasource.DelegatingDataSource", "setTargetDataSource()"),
     SPRING_GENERATOR(Use.GENERATORS, Library.JDBC, "support.incrementer.MySQLMaxValueIncrementer", ""),
     BOUND_CONNECTIONS(Use.GENERATORS, Library.JDBC, "datasource.DataSourceUtils", ""),
-    HIBERNATE_GENERATOR(
-            Use.INDEPENDENT_WORK,
-            Library.HIBERNATE,
-            "resource.transaction.backend.jdbc.internal.JdbcIsolationDelegate",
-            ""),
-    SUSPENSION(
-            Use.INDEPENDENT_WORK,
-            Library.TX,
-            "support.AbstractPlatformTransactionManager",
-            "handleExistingTransaction()"),
-    COMMIT_CALLBACKS(
-            Use.INDEPENDENT_WORK, Library.TX, "support.AbstractPlatformTransactionManager", "triggerAfterCommit()"),
-    END_CALLBACKS(
-            Use.INDEPENDENT_WORK, Library.TX, "support.AbstractPlatformTransactionManager", "triggerAfterCompletion()"),
     HELD_SESSION(Use.JPA, Library.ORM, "EntityManagerHolder", "entityManager"),
     UNIT_OF_PROXY(
             Use.JPA,
@@ -89,8 +73,7 @@ public enum FrameworkName {
     public enum Scope {
         ALL,
         GLOBAL,
-        JTA,
-        DEPRECATED
+        JTA
     }
 
     private enum Use {
@@ -99,7 +82,6 @@ public enum FrameworkName {
         CACHES(Scope.GLOBAL, "the protection of second-level caches"),
         ROUTING(Scope.GLOBAL, "the check of routing data sources"),
         GENERATORS(Scope.GLOBAL, "the separate commit of generated IDs"),
-        INDEPENDENT_WORK(Scope.DEPRECATED, "the separate commit of REQUIRES_NEW and generated IDs"),
         JPA(Scope.JTA, "the control of JPA sessions"),
         OTHER_MANAGERS(Scope.JTA, "the detection of other transaction managers"),
         MESSAGES(Scope.JTA, "the redelivery of JMS messages");

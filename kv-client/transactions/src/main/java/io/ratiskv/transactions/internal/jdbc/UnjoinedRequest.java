@@ -13,15 +13,15 @@ import org.jspecify.annotations.Nullable;
 public final class UnjoinedRequest implements AutoCloseable {
     private static final ThreadLocal<@Nullable UnjoinedRequest> CURRENT = new ThreadLocal<>();
 
-    private final @Nullable String reason;
+    private final String reason;
     private boolean hasTriedToWrite;
 
-    private UnjoinedRequest(@Nullable String reason) {
+    private UnjoinedRequest(String reason) {
         this.reason = reason;
     }
 
-    /** @param reason the message with which a write fails; null if writes are only noted */
-    public static UnjoinedRequest enter(@Nullable String reason) {
+    /** @param reason the message with which a write fails */
+    public static UnjoinedRequest enter(String reason) {
         UnjoinedRequest request = new UnjoinedRequest(reason);
         CURRENT.set(request);
         return request;
@@ -39,7 +39,7 @@ public final class UnjoinedRequest implements AutoCloseable {
             return Optional.empty();
         }
         request.hasTriedToWrite = true;
-        return Optional.ofNullable(request.reason);
+        return Optional.of(request.reason);
     }
 
     /** Call this before a request to a service that takes part. Without the header, it would commit on its own. */
