@@ -139,7 +139,7 @@ class ChartTest {
         // The names of Jobs have a digest of all values.
         String digest = "-[0-9a-f]{8}\\b";
 
-        assertThat(renderer.chart(EVERYTHING + values).toString().replaceAll(digest, ""))
+        assertThat(renderer.chart(EVERYTHING, "--set=" + values).toString().replaceAll(digest, ""))
                 .isEqualTo(renderer.chart(EVERYTHING).toString().replaceAll(digest, ""));
     }
 
