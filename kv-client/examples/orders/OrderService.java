@@ -3,7 +3,6 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Message;
 import io.ratiskv.sync.CaptureSet;
 import io.ratiskv.sync.Outbox;
-import io.ratiskv.sync.OutboxTable;
 import io.ratiskv.sync.Position;
 import io.ratiskv.sync.SyncException;
 import io.ratiskv.sync.TableSync;
@@ -93,7 +92,7 @@ public final class OrderService {
         try (pool;
                 KvClient store =
                         KvClient.builder().endpoints(arguments[1].split(",")).build();
-                Outbox outbox = Outbox.of(store, OutboxTable.of("orders", pool).keepRelayed(Duration.ofDays(1)));
+                Outbox outbox = Outbox.of(store, "orders", pool);
                 TableSync sync = TableSync.of(store)) {
             OrderService service = new OrderService(pool, outbox, sync, arguments[2]);
             Random random = new Random();

@@ -1,5 +1,4 @@
 # The jobs of 'kvctl sync run'. The example runs a copy of this file with the ports of its own databases.
-defaults: "0.7"
 
 databases:
   # These users have no passwords. Otherwise, add "password-file: /run/secrets/NAME".

@@ -220,7 +220,7 @@ final class ReconnectServicesIT {
                   shop: {url: "jdbc:postgresql://127.0.0.1:%d/relayed", user: shop}
                 outboxes:
                   kept: {database: shop, table: kept, keep-relayed: 2d}
-                  plain: {database: shop, table: plain}
+                  plain: {database: shop, table: plain, keep-relayed: 0}
                 """.formatted(server.port()));
         Cluster shop = site.cluster("shop", 1).start();
         List.of("kept", "plain").forEach(queue -> shop.db().queues().define(QueueSpec.of(queue)));

@@ -7,20 +7,17 @@ import io.ratiskv.cli.text.TextInput;
 import io.ratiskv.cli.yaml.Place;
 import io.ratiskv.cli.yaml.YamlMapping;
 import io.ratiskv.cli.yaml.YamlText;
-import io.ratiskv.client.internal.defaults.Defaults;
 import io.ratiskv.protocol.units.Units;
 import io.ratiskv.sync.Capture;
 import io.ratiskv.sync.Follow;
 import io.ratiskv.sync.Job;
 import io.ratiskv.sync.OutboxTable;
-import io.ratiskv.sync.TargetSchema;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,31 +41,21 @@ public final class SyncFile {
     private static final String CREATE_TABLES = "create-tables";
     private static final String PASSWORD_FILE = "password-file";
 
-    private static final String DEFAULTS = "defaults";
-    private static final String DEFAULTS_VARIABLE = "KVCTL_DEFAULTS";
-
     private final Path path;
-    private final Defaults defaults;
-    /** The release that the environment has chosen for a file that chooses none; otherwise empty. */
-    private final String inherited;
-
     private final Map<String, DatabasePool> databases = new LinkedHashMap<>();
     private final List<FileJob> jobs = new ArrayList<>();
 
-    private SyncFile(Path path, Defaults defaults, String inherited) {
-        this.inherited = inherited;
+    private SyncFile(Path path) {
         this.path = path;
-        this.defaults = defaults;
     }
 
     /**
      * Reads and validates the file.
      *
      * @param name the file's name in messages
-     * @param environment chooses the defaults if the file does not
      * @throws UsageException with the line, cause and remedy of the first mistake
      */
-    public static SyncFile read(Path path, String name, Map<String, String> environment) throws IOException {
+    public static SyncFile read(Path path, String name) throws IOException {
         UsageException empty = new UsageException(name + " defines no jobs; add an entry under outboxes, captures,"
                 + " follows, capture-sets or follow-sets. 'kvctl help sync' shows an example");
         Node document = YamlText.parse(name, text(path, name)).orElseThrow(() -> empty);
@@ -77,13 +64,9 @@ public final class SyncFile {
                         "the file",
                         document,
                         "put the password into a file of its own, and name that in the database's password-file")
-                .allow(DEFAULTS, "databases", "outboxes", "captures", "follows", "capture-sets", "follow-sets");
-        SyncFile file = new SyncFile(
-                path,
-                defaults(root, environment),
-                root.has(DEFAULTS)
-                        ? ""
-                        : environment.getOrDefault(DEFAULTS_VARIABLE, "").strip());
+                .allowUnlisted("defaults")
+                .allow("databases", "outboxes", "captures", "follows", "capture-sets", "follow-sets");
+        SyncFile file = new SyncFile(path);
         file.databases(root);
         file.section(root, "outboxes", "outbox", file::outbox);
         file.section(root, "captures", "capture", file::capture);
@@ -104,32 +87,6 @@ public final class SyncFile {
 
     public List<Job> definitions() {
         return jobs.stream().map(FileJob::job).toList();
-    }
-
-    /** Returns the style of generated tables that the defaults select; empty if none are chosen. */
-    public Optional<TargetSchema.Style> tableStyle() {
-        return defaults.release()
-                .map(release -> release.equals("0.4") ? TargetSchema.Style.EXACT : TargetSchema.Style.WIDE);
-    }
-
-    /** Returns the line to print at startup if the file does not choose its defaults. */
-    public Optional<String> defaultsNotice() {
-        if (!inherited.isEmpty()) {
-            return Optional.of(DEFAULTS_VARIABLE + " has chosen the defaults. Add " + DEFAULTS + ": \"" + inherited
-                    + "\" to the file, so that it means the same to verify and repair wherever they run");
-        }
-        return defaults.notice("the file's key " + DEFAULTS);
-    }
-
-    private static Defaults defaults(YamlMapping root, Map<String, String> environment) {
-        if (root.has(DEFAULTS)) {
-            return YamlMapping.checked(root.place(DEFAULTS), DEFAULTS, () -> Defaults.parse(root.required(DEFAULTS)));
-        }
-        try {
-            return Defaults.parse(environment.get(DEFAULTS_VARIABLE));
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(DEFAULTS_VARIABLE + ": " + e.getMessage());
-        }
     }
 
     private static String text(Path path, String name) throws IOException {
@@ -195,20 +152,12 @@ public final class SyncFile {
     }
 
     private FileJob outbox(String name, YamlMapping entry) {
-        entry.allow(DATABASE, TABLE, "keep-relayed", "require-binding", CREATE_TABLES);
+        entry.allowUnlisted("require-binding").allow(DATABASE, TABLE, "keep-relayed", CREATE_TABLES);
         DatabasePool database = database(entry);
         OutboxTable named = YamlMapping.checked(entry.place(), "outbox", () -> OutboxTable.of(name, database));
         OutboxTable outbox =
                 entry.apply(named, "keep-relayed", entry::text, text -> named.keepRelayed(Units.parseDuration(text)));
-        if (!entry.has("keep-relayed")
-                && defaults.selects(Defaults.Change.KEEP_RELAYED, "outboxes." + name + ".keep-relayed")) {
-            outbox = outbox.keepRelayedIfPossible(Duration.ofDays(1));
-        }
         outbox = entry.apply(outbox, "require-binding", entry::flag, outbox::requireBinding);
-        if (!entry.has("require-binding")
-                && defaults.selects(Defaults.Change.REQUIRE_BINDING, "outboxes." + name + ".require-binding")) {
-            outbox = outbox.requireBinding(true);
-        }
         String table = entry.text(TABLE).orElse("kv_outbox");
         outbox = entry.apply(outbox, TABLE, entry::text, outbox::table);
         outbox = entry.apply(outbox, CREATE_TABLES, entry::flag, outbox::createTables);
@@ -243,19 +192,19 @@ public final class SyncFile {
     }
 
     private FileJob follow(String name, YamlMapping entry) {
-        entry.allow(
-                DATABASE,
-                PREFIX,
-                "queue",
-                TABLE,
-                COLUMNS,
-                "key",
-                "optional",
-                "ignore",
-                "base64",
-                "strict",
-                COMPARISON,
-                CREATE_TABLES);
+        entry.allowUnlisted("strict")
+                .allow(
+                        DATABASE,
+                        PREFIX,
+                        "queue",
+                        TABLE,
+                        COLUMNS,
+                        "key",
+                        "optional",
+                        "ignore",
+                        "base64",
+                        COMPARISON,
+                        CREATE_TABLES);
         DatabasePool database = database(entry);
         Follow follow = YamlMapping.checked(entry.place(), "follower", () -> Follow.of(name, database));
         if (entry.has(PREFIX) == entry.has("queue")) {
@@ -270,9 +219,6 @@ public final class SyncFile {
         follow = entry.apply(follow, "ignore", entry::names, follow::ignore);
         follow = entry.apply(follow, "base64", entry::names, follow::base64);
         follow = entry.apply(follow, "strict", entry::flag, follow::strict);
-        if (!entry.has("strict") && defaults.selects(Defaults.Change.STRICT_FOLLOWERS, "follows." + name + ".strict")) {
-            follow = follow.strict(true);
-        }
         follow = entry.apply(follow, COMPARISON, entry::flag, follow::continuousComparison);
         follow = entry.apply(follow, CREATE_TABLES, entry::flag, follow::createTables);
         FileTables table = FileTables.of(entry.text(TABLE).orElse(name));

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.ratiskv.cli.session.UsageException;
 import io.ratiskv.client.InvalidRequestException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -37,6 +38,7 @@ public final class YamlMapping {
     private final String subject;
     private final String passwordAdvice;
     private final Map<String, NodeTuple> entries = new LinkedHashMap<>();
+    private final Set<String> unlisted = new HashSet<>();
     private int merges;
 
     /**
@@ -96,10 +98,16 @@ public final class YamlMapping {
         return "'" + key.replaceFirst("(?s)([:=]).+", "$1...") + "'";
     }
 
+    /** Makes {@link #allow} accept this key too, without suggesting it in its message. */
+    public YamlMapping allowUnlisted(String key) {
+        unlisted.add(key);
+        return this;
+    }
+
     /** Rejects all other keys. */
     public YamlMapping allow(String... known) {
         for (String key : entries.keySet()) {
-            if (List.of(known).contains(key)) {
+            if (List.of(known).contains(key) || unlisted.contains(key)) {
                 continue;
             }
             if (PASSWORD_KEY.matcher(key).matches()) {

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -151,7 +150,7 @@ final class SetEntriesTest {
     }
 
     private List<FileJob> read(String text) throws IOException {
-        return SyncFile.read(Files.writeString(directory.resolve("sync.yaml"), text), "sync.yaml", Map.of())
+        return SyncFile.read(Files.writeString(directory.resolve("sync.yaml"), text), "sync.yaml")
                 .jobs();
     }
 }

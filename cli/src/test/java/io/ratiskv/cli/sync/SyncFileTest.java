@@ -15,8 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +22,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 final class SyncFileTest {
     private static final String FILE = """
@@ -200,85 +197,39 @@ final class SyncFileTest {
                 .isFalse();
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            # top level             | follower        | variable | strict | has a notice
-            ``                      | ``              | ``       |        | true
-            ``                      | `, strict: yes` | ``       | true   | false
-            ``                      | `, strict: no`  | ``       | false  | false
-            defaults: 0.5           | ``              | ``       | true   | false
-            defaults: "0.5"         | ``              | ``       | true   | false
-            `defaults: '0.5' # new` | ``              | 0.8      | true   | false
-            defaults: 0.5           | `, strict: no`  | ``       | false  | false
-            defaults: 0.4           | ``              | 0.5      | true   | false
-            ``                      | ``              | 0.5      | true   | false
-            """)
-    void a_follower_is_strict_by_its_own_key_or_else_by_the_defaults_of_the_file_or_the_environment(
-            String top, String key, String variable, Boolean isStrict, boolean hasNotice) throws IOException {
-        String text = FILE.replace("table: customers}", "table: customers" + key + "}");
-        for (byte[] saved : List.of(
-                (text + top).getBytes(UTF_8),
-                ("\ufeff" + top + " \n" + text).replace("\n", "\r\n").getBytes(UTF_16LE))) {
-            SyncFile file = read(saved, Map.of("KVCTL_DEFAULTS", variable));
+    @Test
+    void keys_that_ask_for_the_only_behavior_are_accepted_but_not_suggested() throws IOException {
+        String text = FILE.replace("table: customers}", "table: customers, strict: yes}")
+                .replace("{database: shop}", "{database: shop, require-binding: true}");
 
-            assertThat(file.jobs().get(2).job()).extracting("values.strict").isEqualTo(Optional.ofNullable(isStrict));
-            assertThat(file.defaultsNotice().orElse("").contains("follows.copy.strict=true"))
-                    .isEqualTo(hasNotice);
-        }
+        assertThat(described(read(text + "defaults: \"0.7\""))).isEqualTo(described(read(FILE)));
+        assertThatThrownBy(() -> read(text + "default: 1"))
+                .hasMessageContaining("The keys are databases")
+                .hasMessageNotContaining("defaults");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            # top level   | outbox               | hours | optional | has a notice
-            ``            | ``                   | 0     | false    | true
-            defaults: 0.4 | ``                   | 0     | false    | false
-            defaults: 0.5 | ``                   | 24    | true     | false
-            defaults: 0.5 | `, keep-relayed: 0`  | 0     | false    | false
-            defaults: 0.5 | `, keep-relayed: 2h` | 2     | false    | false
+            ``            | ``                   | 24
+            defaults: 0.4 | ``                   | 24
+            ``            | `, keep-relayed: 0`  | 0
+            ``            | `, keep-relayed: 2h` | 2
             """)
-    void an_outbox_keeps_its_rows_by_its_own_key_or_else_by_the_defaults(
-            String top, String key, int hours, boolean isOptional, boolean hasNotice) throws IOException {
-        String text = FILE.replace("{database: shop}", "{database: shop" + key + "}") + top;
-        SyncFile file = read(text.getBytes(UTF_8), Map.of());
-
-        assertThat(file.jobs().get(0).job())
-                .extracting("retention", "isRetentionOptional")
-                .containsExactly(Duration.ofHours(hours), isOptional);
-        assertThat(file.defaultsNotice().orElse("").contains(".keep-relayed=1d"))
-                .isEqualTo(hasNotice);
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            ``            | ``                         | false
-            ``            | `, require-binding: true`  | true
-            defaults: 0.5 | ``                         | true
-            defaults: 0.5 | `, require-binding: false` | false
-            """)
-    void an_outbox_requires_bindings_by_its_own_key_or_else_by_the_defaults(String top, String key, boolean requires)
+    void an_outbox_keeps_its_rows_for_a_day_unless_it_has_a_period(String top, String key, int hours)
             throws IOException {
         String text = FILE.replace("{database: shop}", "{database: shop" + key + "}") + top;
 
-        assertThat(read(text.getBytes(UTF_8), Map.of()).jobs().get(0).job())
-                .extracting("requiresBinding")
-                .isEqualTo(requires);
+        assertThat(read(text).getFirst().job()).extracting("retention").isEqualTo(Duration.ofHours(hours));
     }
 
     @Test
-    void defaults_from_the_environment_are_announced_because_other_commands_may_lack_them() throws IOException {
-        assertThat(read(FILE.getBytes(UTF_8), Map.of("KVCTL_DEFAULTS", "0.5")).defaultsNotice())
-                .hasValueSatisfying(notice -> assertThat(notice).contains("KVCTL_DEFAULTS", "defaults: \"0.5\""));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"0.10", "0.50", "0.8", "true"})
-    void unknown_defaults_are_refused_as_they_are_written(String release) {
-        assertThatThrownBy(() -> read(FILE + "defaults: " + release))
+    void keys_that_ask_for_a_lossy_behavior_are_refused_with_the_alternative() {
+        assertThatThrownBy(() -> read(FILE.replace("table: customers}", "table: customers, strict: no}")))
                 .isInstanceOf(UsageException.class)
-                .hasMessageContainingAll("line 14", "'" + release + "'", "0.4, 0.5, 0.6, 0.7");
-        assertThatThrownBy(() -> read(FILE.getBytes(UTF_8), Map.of("KVCTL_DEFAULTS", release)))
+                .hasMessageContainingAll("strict cannot be false", "ignore, optional");
+        assertThatThrownBy(() -> read(FILE.replace("{database: shop}", "{database: shop, require-binding: false}")))
                 .isInstanceOf(UsageException.class)
-                .hasMessageContaining("KVCTL_DEFAULTS: '" + release + "'");
+                .hasMessageContainingAll("require-binding cannot be false", "--unrouted discard");
     }
 
     private List<FileJob> read(String text) throws IOException {
@@ -286,11 +237,8 @@ final class SyncFileTest {
     }
 
     private List<FileJob> read(byte[] saved) throws IOException {
-        return read(saved, Map.of()).jobs();
-    }
-
-    private SyncFile read(byte[] saved, Map<String, String> environment) throws IOException {
-        return SyncFile.read(Files.write(directory.resolve("sync.yaml"), saved), "sync.yaml", environment);
+        return SyncFile.read(Files.write(directory.resolve("sync.yaml"), saved), "sync.yaml")
+                .jobs();
     }
 
     private static List<String> described(List<FileJob> jobs) {

@@ -295,7 +295,8 @@ class SyncRestoreIT {
                 () -> assertThat(database.amounts(SyncDatabase.TARGET)).isEqualTo(prices));
         eventually("both jobs to settle", () -> {
             for (Job job : List.of(jobs.capture(), jobs.follow())) {
-                assertThat(sync.verify(job.name())).isEqualTo(new Differences(2, 0, 0, List.of(), Optional.empty()));
+                assertThat(sync.verify(job.name()))
+                        .isEqualTo(new Differences(2, 0, 0, List.of(), Optional.empty(), List.of()));
             }
         });
     }

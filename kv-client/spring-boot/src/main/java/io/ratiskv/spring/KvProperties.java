@@ -122,7 +122,6 @@ public record KvProperties(
      * @param createTables whether missing tables are created
      * @param relay whether this process moves the committed rows to the store
      * @param keepRelayed how long relayed rows are kept for a restore of the store, or null for the default
-     * @param requireBinding whether rows are held while their topic has no binding, or null for the default
      */
     public record Outbox(
             @Nullable String name,
@@ -130,8 +129,7 @@ public record KvProperties(
             @Nullable String table,
             @DefaultValue("true") boolean createTables,
             @DefaultValue("true") boolean relay,
-            @Nullable Duration keepRelayed,
-            @Nullable Boolean requireBinding) {}
+            @Nullable Duration keepRelayed) {}
 
     /**
      * The properties of the queues and bindings that are declared as beans or properties.

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -25,41 +24,17 @@ public record KvSyncProperties(
         @DefaultValue Map<String, Follow> follows,
         @DefaultValue Map<String, CaptureSet> captureSets,
         @DefaultValue Map<String, FollowSet> followSets) {
-    /** The constructor that Spring uses to bind the properties. */
-    @ConstructorBinding
-    public KvSyncProperties {}
-
-    /** Defines no sets. */
-    public KvSyncProperties(
-            boolean enabled, Map<String, Outbox> outboxes, Map<String, Capture> captures, Map<String, Follow> follows) {
-        this(enabled, outboxes, captures, follows, Map.of(), Map.of());
-    }
-
-    /** The properties {@code ratis-kv.sync.outboxes.NAME.*}; {@code io.ratiskv.sync.OutboxTable} describes them. */
+    /**
+     * The properties {@code ratis-kv.sync.outboxes.NAME.*}; {@code io.ratiskv.sync.OutboxTable} describes them.
+     *
+     * @param requireBinding has no effect, and cannot be false. It is bound because it may be a job's only property
+     */
     public record Outbox(
             @Nullable String dataSource,
             @Nullable String table,
             @DefaultValue("true") boolean createTables,
             @Nullable Duration keepRelayed,
-            @Nullable Boolean requireBinding) {
-        /** The constructor that Spring uses to bind the properties. */
-        @ConstructorBinding
-        public Outbox {}
-
-        /** Leaves {@code requireBinding} to the default. */
-        public Outbox(
-                @Nullable String dataSource,
-                @Nullable String table,
-                boolean createTables,
-                @Nullable Duration keepRelayed) {
-            this(dataSource, table, createTables, keepRelayed, null);
-        }
-
-        /** Keeps no relayed rows. */
-        public Outbox(@Nullable String dataSource, @Nullable String table, boolean createTables) {
-            this(dataSource, table, createTables, null);
-        }
-    }
+            @Nullable Boolean requireBinding) {}
 
     /** The properties {@code ratis-kv.sync.captures.NAME.*}; {@code io.ratiskv.sync.Capture} describes them. */
     public record Capture(
@@ -71,24 +46,7 @@ public record KvSyncProperties(
             @DefaultValue("true") boolean triggers,
             @Nullable Duration repairEvery,
             @DefaultValue("true") boolean createTables,
-            @DefaultValue("true") boolean continuousComparison) {
-        /** The constructor that Spring uses to bind the properties. */
-        @ConstructorBinding
-        public Capture {}
-
-        /** Uses the defaults for all other properties. */
-        public Capture(
-                @Nullable String dataSource,
-                @Nullable String table,
-                @Nullable List<String> columns,
-                @Nullable String prefix,
-                @Nullable String announce,
-                boolean triggers,
-                @Nullable Duration repairEvery,
-                boolean createTables) {
-            this(dataSource, table, columns, prefix, announce, triggers, repairEvery, createTables, true);
-        }
-    }
+            @DefaultValue("true") boolean continuousComparison) {}
 
     /** The properties {@code ratis-kv.sync.follows.NAME.*}; {@code io.ratiskv.sync.Follow} describes them. */
     public record Follow(
@@ -102,52 +60,7 @@ public record KvSyncProperties(
             @Nullable List<String> optional,
             @Nullable List<String> ignore,
             @Nullable List<String> base64,
-            @DefaultValue("true") boolean continuousComparison,
-            @Nullable Boolean strict) {
-        /** The constructor that Spring uses to bind the properties. */
-        @ConstructorBinding
-        public Follow {}
-
-        /** Leaves {@code strict} to {@code ratis-kv.defaults}. */
-        public Follow(
-                @Nullable String dataSource,
-                @Nullable String prefix,
-                @Nullable String queue,
-                @Nullable String table,
-                @Nullable List<String> columns,
-                @Nullable List<String> key,
-                boolean createTables,
-                @Nullable List<String> optional,
-                @Nullable List<String> ignore,
-                @Nullable List<String> base64,
-                boolean continuousComparison) {
-            this(
-                    dataSource,
-                    prefix,
-                    queue,
-                    table,
-                    columns,
-                    key,
-                    createTables,
-                    optional,
-                    ignore,
-                    base64,
-                    continuousComparison,
-                    null);
-        }
-
-        /** Uses the defaults for all other properties. */
-        public Follow(
-                @Nullable String dataSource,
-                @Nullable String prefix,
-                @Nullable String queue,
-                @Nullable String table,
-                @Nullable List<String> columns,
-                @Nullable List<String> key,
-                boolean createTables) {
-            this(dataSource, prefix, queue, table, columns, key, createTables, null, null, null, true);
-        }
-    }
+            @DefaultValue("true") boolean continuousComparison) {}
 
     /** The properties {@code ratis-kv.sync.capture-sets.NAME.*}; {@code io.ratiskv.sync.CaptureSet} describes them. */
     public record CaptureSet(
@@ -160,35 +73,7 @@ public record KvSyncProperties(
             @Nullable String prefix,
             @DefaultValue("true") boolean continuousComparison,
             @DefaultValue("true") boolean createTables,
-            @DefaultValue Map<String, List<String>> excludeColumns) {
-        /** The constructor that Spring uses to bind the properties. */
-        @ConstructorBinding
-        public CaptureSet {}
-
-        /** Excludes no columns. */
-        public CaptureSet(
-                @Nullable String dataSource,
-                @Nullable String schema,
-                @Nullable List<String> tables,
-                @Nullable List<String> exclude,
-                Map<String, List<String>> columns,
-                Map<String, List<String>> keys,
-                @Nullable String prefix,
-                boolean continuousComparison,
-                boolean createTables) {
-            this(
-                    dataSource,
-                    schema,
-                    tables,
-                    exclude,
-                    columns,
-                    keys,
-                    prefix,
-                    continuousComparison,
-                    createTables,
-                    Map.of());
-        }
-    }
+            @DefaultValue Map<String, List<String>> excludeColumns) {}
 
     /** The properties {@code ratis-kv.sync.follow-sets.NAME.*}; {@code io.ratiskv.sync.FollowSet} describes them. */
     public record FollowSet(
@@ -205,43 +90,7 @@ public record KvSyncProperties(
             @DefaultValue Map<String, Map<String, List<String>>> convertColumns,
             @DefaultValue("true") boolean continuousComparison,
             @DefaultValue("true") boolean createTables,
-            @DefaultValue Map<String, List<String>> excludeColumns) {
-        /** The constructor that Spring uses to bind the properties. */
-        @ConstructorBinding
-        public FollowSet {}
-
-        /** Excludes no columns. */
-        public FollowSet(
-                @Nullable String dataSource,
-                @Nullable String source,
-                @Nullable String prefix,
-                @Nullable String schema,
-                @Nullable List<String> tables,
-                @Nullable List<String> exclude,
-                Map<String, List<String>> columns,
-                Map<String, String> toTables,
-                Map<String, Map<String, String>> toColumns,
-                List<String> convert,
-                Map<String, Map<String, List<String>>> convertColumns,
-                boolean continuousComparison,
-                boolean createTables) {
-            this(
-                    dataSource,
-                    source,
-                    prefix,
-                    schema,
-                    tables,
-                    exclude,
-                    columns,
-                    toTables,
-                    toColumns,
-                    convert,
-                    convertColumns,
-                    continuousComparison,
-                    createTables,
-                    Map.of());
-        }
-    }
+            @DefaultValue Map<String, List<String>> excludeColumns) {}
 
     /** Returns whether a set is defined. Its positions work even if this process does not run its job. */
     public boolean hasSets() {

@@ -3,10 +3,6 @@ package io.ratiskv.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.sync.TableSync;
 import java.io.File;
@@ -18,7 +14,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -26,7 +21,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -105,6 +99,9 @@ class KvSyncAutoConfigurationTest {
             1 | sync.outboxes.a.keep-relayed=400d          | ratis-kv.sync.outboxes.a.keep-relayed has an invalid
             1 | outbox.name=a outbox.keep-relayed=7        | ratis-kv.outbox.keep-relayed has an invalid
             1 | sync.captures.a.repair-every=5ms           | ratis-kv.sync.captures.a.repair-every has an invalid
+            1 | outbox.name=a outbox.require-binding=false | ratis-kv.outbox.require-binding=false is not supported
+            1 | sync.outboxes.a.require-binding=false      | require-binding cannot be false
+            1 | sync.follows.a.queue=a sync.follows.a.strict=false | ratis-kv.sync.follows.a.strict=false is not supported
             1 | sync.follows.a.table=a                     | neither a prefix nor a queue
             1 | sync.follows.a.queue=a sync.follows.a.prefix=a/ | both a prefix and a queue
             1 | sync.follows.a.queue=a sync.follows.a.key=id    | ratis-kv.sync.follows.a.key has an invalid value
@@ -152,62 +149,25 @@ class KvSyncAutoConfigurationTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            name=shop                                |       | 0
-            defaults=0.4                             | true  | 0
-            defaults=0.5                             | true  | 0
-            defaults=0.5 sync.follows.a.strict=false | false | 0
-            sync.follows.a.strict=true               | true  | 0
-            """)
-    void a_follower_is_strict_by_its_own_property_or_else_by_the_defaults(
-            String properties, Boolean isStrict, int notices) {
-        Logger logger = (Logger) LoggerFactory.getLogger(KvAutoConfiguration.class);
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        logger.addAppender(log);
-        logger.setLevel(Level.INFO);
-        logger.setAdditive(false);
-        try (AnnotationConfigApplicationContext context = Start.context("sync.follows.a.queue=a " + properties, 1)) {
-            assertThat(context.getBean(TableSync.class).jobs().get(0).job())
-                    .extracting("values.strict")
-                    .isEqualTo(Optional.ofNullable(isStrict));
-            assertThat(log.list)
-                    .extracting(ILoggingEvent::getFormattedMessage)
-                    .filteredOn(line -> line.contains("would select ratis-kv.sync.follows.a.strict=true"))
-                    .hasSize(notices);
-        } finally {
-            logger.detachAppender(log);
-            logger.setLevel(null);
-            logger.setAdditive(true);
+    @Test
+    void properties_that_ask_for_the_only_behavior_are_accepted() {
+        String properties = "sync.follows.a.queue=a sync.follows.a.strict=true sync.outboxes.b.require-binding=true";
+        try (AnnotationConfigApplicationContext context = Start.context(properties, 1)) {
+            assertThat(context.getBean(TableSync.class).jobs()).hasSize(2);
         }
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            defaults=0.4                                | 0
-            defaults=0.5                                | 24
-            defaults=0.5 sync.outboxes.a.keep-relayed=0 | 0
+            name=shop                      | 24
+            defaults=0.4                   | 24
+            sync.outboxes.a.keep-relayed=0 | 0
             """)
-    void an_outbox_keeps_its_rows_by_its_own_property_or_else_by_the_defaults(String properties, int hours) {
+    void an_outbox_keeps_its_rows_for_a_day_unless_it_has_a_period(String properties, int hours) {
         try (AnnotationConfigApplicationContext context = Start.context("sync.outboxes.a.table=a " + properties, 1)) {
-            assertThat(context.getBean(TableSync.class).jobs().get(0).job())
+            assertThat(context.getBean(TableSync.class).jobs().getFirst().job())
                     .extracting("retention")
                     .isEqualTo(Duration.ofHours(hours));
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            defaults=0.4                                       | false
-            defaults=0.5                                       | true
-            defaults=0.5 sync.outboxes.a.require-binding=false | false
-            """)
-    void an_outbox_requires_bindings_by_its_own_property_or_else_by_the_defaults(String properties, boolean requires) {
-        try (AnnotationConfigApplicationContext context = Start.context("sync.outboxes.a.table=a " + properties, 1)) {
-            assertThat(context.getBean(TableSync.class).jobs().get(0).job())
-                    .extracting("requiresBinding")
-                    .isEqualTo(requires);
         }
     }
 

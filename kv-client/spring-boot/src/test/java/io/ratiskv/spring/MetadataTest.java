@@ -21,13 +21,17 @@ class MetadataTest {
     @Test
     void the_configuration_metadata_lists_exactly_the_bound_properties_with_their_types_and_defaults()
             throws IOException {
+        List<String> bound = bound("ratis-kv.", KvProperties.class);
+        // It is accepted, but selects nothing.
+        bound.removeIf(property -> property.startsWith("ratis-kv.sync.outboxes.*.require-binding"));
+
         assertThat(Metadata.properties())
                 .filteredOn(property -> property.name().startsWith("ratis-kv."))
                 .map(property -> describe(
                         property.name(),
                         property.type(),
                         property.defaultValue().replace(LIBRARY_DEFAULT, "")))
-                .containsExactlyInAnyOrderElementsOf(bound("ratis-kv.", KvProperties.class));
+                .containsExactlyInAnyOrderElementsOf(bound);
     }
 
     private static List<String> bound(String prefix, Class<?> type) {

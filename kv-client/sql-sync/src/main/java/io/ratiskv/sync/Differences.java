@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param examples the first 100 of the different keys
  * @param incomplete why the changes in flight cannot be expected to arrive soon, such as an unfinished load or a job
  *     that is blocked or not running; empty if they can. An empty prefix that no capture writes also makes the
- *     verification of a strict follower incomplete
+ *     verification of a follower incomplete
  * @param notes what the comparison leaves out, such as the fields that a follower ignores
  */
 public record Differences(
@@ -28,11 +28,6 @@ public record Differences(
     public Differences {
         examples = List.copyOf(examples);
         notes = List.copyOf(notes);
-    }
-
-    /** Creates a result without notes. */
-    public Differences(long equal, long inFlight, long different, List<Example> examples, Optional<String> incomplete) {
-        this(equal, inFlight, different, examples, incomplete, List.of());
     }
 
     /** Returns whether the table and the store are equal, apart from changes that are about to arrive. */

@@ -6,7 +6,6 @@ import io.ratiskv.sync.internal.settings.FollowSettings;
 import io.ratiskv.sync.internal.settings.JobNames;
 import io.ratiskv.sync.internal.settings.TableRef;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -14,8 +13,9 @@ import javax.sql.DataSource;
 /**
  * Defines a follower, which keeps a prefix or a queue in a table. Values and message bodies are JSON objects, whose
  * fields are written to the columns of the same name. Names that differ only in case and underscores, such as
- * {@code customerId} and {@code customer_id}, match if that is unambiguous. A column without a field gets its default,
- * unless it is {@linkplain #columns listed} and the follower is {@linkplain #strict strict}.
+ * {@code customerId} and {@code customer_id}, match if that is unambiguous. A value that cannot be copied exactly is
+ * an error, which blocks the follower of a prefix and makes a message a dead letter. A column for which the source has
+ * no field gets its default in a new row, and is otherwise left to the application.
  *
  * <p><b>Guarantee for a prefix.</b> Except while the follower is loading, every snapshot of the table equals the prefix
  * at one revision, and that revision only increases. The follower owns the table: it deletes rows that have no key.
@@ -55,8 +55,8 @@ public final class Follow implements Job {
     }
 
     /**
-     * Sets the columns that the follower writes, and leaves the others alone. The default is all columns. A strict follower
-     * requires a field for each listed column that is not {@linkplain #optional optional}.
+     * Sets the columns that the follower writes, and leaves the others alone. The default is all columns for which the
+     * source has a field. Each listed column requires a field, unless it is {@linkplain #optional optional}.
      */
     public Follow columns(String... names) {
         return with(copy -> copy.columns = JobNames.columns(names));
@@ -68,8 +68,8 @@ public final class Follow implements Job {
     }
 
     /**
-     * Sets the fields that are not written to any column, by their exact names. The strict follower of a queue rejects a message
-     * with any other field that has no column, because the field would be lost.
+     * Sets the fields that are not written to any column, by their exact names. The follower of a queue rejects a
+     * message with any other field that has no column, because the field would be lost.
      */
     public Follow ignore(String... fieldNames) {
         List<String> names = Stream.of(fieldNames).distinct().sorted().toList();
@@ -85,13 +85,18 @@ public final class Follow implements Job {
     }
 
     /**
-     * Sets whether a value that cannot be copied exactly is an error, which blocks the follower of a prefix and makes a
-     * message a dead letter. Examples are a number that would be rounded, and a field of a message that has no column.
-     * Otherwise the follower writes the row, and reports the field in its {@linkplain JobStatus#notes notes}. Strict
-     * followers are recommended; by default, only one that release 0.4 has first started is strict.
+     * Has no effect, because every follower is strict.
+     *
+     * @throws IllegalArgumentException for false
+     * @hidden
      */
     public Follow strict(boolean isStrict) {
-        return with(copy -> copy.strict = Optional.of(isStrict));
+        if (!isStrict) {
+            throw new IllegalArgumentException("strict cannot be false, because a follower never stores a value"
+                    + " inexactly; remove the setting, and accept particular fields and columns with ignore, optional"
+                    + " or base64");
+        }
+        return this;
     }
 
     /** Sets the order of the primary key's columns in the keys, if it differs from their order in the table. */
@@ -142,7 +147,6 @@ public final class Follow implements Job {
                 values.optional,
                 values.ignored,
                 values.base64,
-                values.strict,
                 values.comparesContinuously,
                 values.createsTables);
     }

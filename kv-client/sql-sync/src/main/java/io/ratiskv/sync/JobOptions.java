@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -41,7 +40,6 @@ final class JobOptions implements Cloneable {
     List<String> optional = List.of();
     List<String> ignored = List.of();
     List<String> base64 = List.of();
-    Optional<Boolean> strict = Optional.empty();
 
     // Captures and followers of sets.
     String source = "";

@@ -1,6 +1,5 @@
 package io.ratiskv.sync;
 
-import io.ratiskv.sync.internal.state.MessageLoss;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -47,87 +46,6 @@ public record JobStatus(
     public JobStatus {
         notes = List.copyOf(notes);
         losses = List.copyOf(losses);
-    }
-
-    /** Creates a status without a remedy, whose losses are the notes that release 0.5 took for one. */
-    public JobStatus(
-            String name,
-            Job.Type type,
-            State state,
-            String problem,
-            long waiting,
-            long held,
-            Duration lag,
-            long rewinds,
-            long duplicates,
-            OptionalLong differences,
-            Instant reported,
-            List<String> notes,
-            Optional<Instant> consistentAt) {
-        this(
-                name,
-                type,
-                state,
-                problem,
-                waiting,
-                held,
-                lag,
-                rewinds,
-                duplicates,
-                differences,
-                reported,
-                notes,
-                consistentAt,
-                Remedy.NONE,
-                notes.stream()
-                        .filter(note -> note.startsWith(MessageLoss.NOTE_PREFIX))
-                        .toList());
-    }
-
-    /** Creates the status of a job that is not a set's. */
-    public JobStatus(
-            String name,
-            Job.Type type,
-            State state,
-            String problem,
-            long waiting,
-            long held,
-            Duration lag,
-            long rewinds,
-            long duplicates,
-            OptionalLong differences,
-            Instant reported,
-            List<String> notes) {
-        this(
-                name,
-                type,
-                state,
-                problem,
-                waiting,
-                held,
-                lag,
-                rewinds,
-                duplicates,
-                differences,
-                reported,
-                notes,
-                Optional.empty());
-    }
-
-    /** Creates a status without notes. */
-    public JobStatus(
-            String name,
-            Job.Type type,
-            State state,
-            String problem,
-            long waiting,
-            long held,
-            Duration lag,
-            long rewinds,
-            long duplicates,
-            OptionalLong differences,
-            Instant reported) {
-        this(name, type, state, problem, waiting, held, lag, rewinds, duplicates, differences, reported, List.of());
     }
 
     /**

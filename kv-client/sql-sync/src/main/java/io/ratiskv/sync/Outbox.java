@@ -55,8 +55,9 @@ import org.jspecify.annotations.Nullable;
  * The messages of one transaction can arrive in several commits of the store. The queue delivers a group in that order,
  * but continues past a dead letter unless it holds groups.
  *
- * <p>A restore of the store loses the messages that were relayed after the restored point, unless the outbox
- * {@linkplain OutboxTable#keepRelayed keeps relayed rows}.
+ * <p>The outbox {@linkplain OutboxTable#keepRelayed keeps relayed rows} for a day, and sends those again that a restore
+ * of the store has lost. It holds the rows for a topic that has no binding at all, unless the topic is defined with
+ * {@link io.ratiskv.client.Unrouted#DISCARD}.
  *
  * <p>Neither creating an outbox nor sending needs the store. While the store is unavailable, rows collect in the table.
  *

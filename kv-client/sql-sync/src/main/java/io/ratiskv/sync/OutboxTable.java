@@ -20,49 +20,39 @@ public final class OutboxTable implements Job {
     private final TableRef table;
     private final boolean createsTables;
     private final Duration retention;
-    private final boolean isRetentionOptional;
-    private final boolean requiresBinding;
 
-    private OutboxTable(
-            String name,
-            DataSource pool,
-            TableRef table,
-            boolean createsTables,
-            Duration retention,
-            boolean isRetentionOptional,
-            boolean requiresBinding) {
+    private OutboxTable(String name, DataSource pool, TableRef table, boolean createsTables, Duration retention) {
         this.name = name;
         this.pool = pool;
         this.table = table;
         this.createsTables = createsTables;
         this.retention = retention;
-        this.isRetentionOptional = isRetentionOptional;
-        this.requiresBinding = requiresBinding;
     }
 
     /** Returns an outbox in the table {@code kv_outbox} of the pool's default schema. */
     public static OutboxTable of(String name, DataSource pool) {
         TableRef table = new TableRef("", "kv_outbox");
-        return new OutboxTable(
-                JobNames.job(name), requireNonNull(pool, "pool"), table, true, Duration.ZERO, false, false);
+        return new OutboxTable(JobNames.job(name), requireNonNull(pool, "pool"), table, true, Duration.ofDays(1));
     }
 
     /** Sets the table, as {@code table} or {@code schema.table} without quotes. Each outbox needs its own. */
     public OutboxTable table(String tableName) {
-        return new OutboxTable(
-                name, pool, TableRef.parse(tableName), createsTables, retention, isRetentionOptional, requiresBinding);
+        return new OutboxTable(name, pool, TableRef.parse(tableName), createsTables, retention);
     }
 
     /** Sets whether missing tables are created, which is the default. Otherwise, run {@link TableSync#ddl} first. */
     public OutboxTable createTables(boolean create) {
-        return new OutboxTable(name, pool, table, create, retention, isRetentionOptional, requiresBinding);
+        return new OutboxTable(name, pool, table, create, retention);
     }
 
     /**
-     * Sets how long relayed rows are kept; the default is zero. After a restore of the store to a point within this
-     * period, the relay sends the rows again that the store lacks. Each message then has an
+     * Sets how long relayed rows are kept; the default is a day, and zero keeps none. After a restore of the store to
+     * a point within this period, the relay sends the rows again that the store lacks. Each message then has an
      * {@link io.ratiskv.client.Origin}, by which inboxes, followers and links recognize it. Give every relay of the
      * outbox the same period.
+     *
+     * <p>For each day of the period or part of one, the outbox keeps at most 10 million rows and 4 GiB of messages. A
+     * restore to a point before the oldest kept row is {@linkplain JobStatus#loss reported}.
      *
      * @throws IllegalArgumentException unless the period is zero, or from a second to 365 days
      */
@@ -71,26 +61,31 @@ public final class OutboxTable implements Job {
             throw new IllegalArgumentException("relayed rows can be kept for 1 second to " + KEEP_RELAYED_MAX.toDays()
                     + " days, not for " + period);
         }
-        return new OutboxTable(name, pool, table, createsTables, period, false, requiresBinding);
+        return new OutboxTable(name, pool, table, createsTables, period);
     }
 
     /**
-     * Like {@link #keepRelayed}, but the relay is not blocked if it cannot create or use the tables for the rows. It
-     * then keeps none, says so in the {@linkplain JobStatus#notes notes} of its status, and begins once the tables
-     * exist. After the outbox has begun to keep rows, the tables are required.
+     * The same as {@link #keepRelayed}.
+     *
+     * @hidden
      */
     public OutboxTable keepRelayedIfPossible(Duration period) {
-        return new OutboxTable(
-                name, pool, table, createsTables, keepRelayed(period).retention, !period.isZero(), requiresBinding);
+        return keepRelayed(period);
     }
 
     /**
-     * Sets whether the rows for a topic are held while it has no binding at all. By default they are sent, and the topic
-     * discards them. Held rows appear in the job's status, and are relayed once a binding exists, or once the topic is
-     * defined with {@link io.ratiskv.client.Unrouted#DISCARD}.
+     * Has no effect, because every outbox holds the rows for a topic that has no binding.
+     *
+     * @throws IllegalArgumentException for false
+     * @hidden
      */
     public OutboxTable requireBinding(boolean require) {
-        return new OutboxTable(name, pool, table, createsTables, retention, isRetentionOptional, require);
+        if (!require) {
+            throw new IllegalArgumentException("require-binding cannot be false, because an outbox always holds the"
+                    + " rows for a topic without a binding; remove the setting, and let such a topic discard them with"
+                    + " 'kvctl topic define TOPIC --unrouted discard'");
+        }
+        return this;
     }
 
     @Override
@@ -109,6 +104,6 @@ public final class OutboxTable implements Job {
     }
 
     OutboxSettings settings() {
-        return new OutboxSettings(name, pool, table, createsTables, retention, isRetentionOptional, requiresBinding);
+        return new OutboxSettings(name, pool, table, createsTables, retention);
     }
 }

@@ -1,6 +1,7 @@
 package io.ratiskv.sync;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.function.Predicate.not;
 
 import io.ratiskv.client.Kv;
 import io.ratiskv.client.KvClient;
@@ -57,7 +58,7 @@ import java.util.stream.Stream;
  * <pre>{@code
  * TableSync sync = TableSync.of(db);
  * sync.run(Capture.of("customers", shop).table("customers").columns("id", "name").toPrefix("tables/customers/"));
- * sync.run(Follow.of("billing", billing).prefix("tables/customers/").toTable("customers_copy").strict(true));
+ * sync.run(Follow.of("billing", billing).prefix("tables/customers/").toTable("customers_copy"));
  * Differences found = sync.verify("billing");
  * }</pre>
  *
@@ -284,8 +285,15 @@ public final class TableSync implements AutoCloseable {
         List<String> losses = report.map(JobStatus::losses).orElse(List.of());
         if (job instanceof OutboxTable outbox) {
             // A loss is recorded in the database or the store, and holds whether or not the outbox runs.
-            notes = outbox.settings().keepsRelayed() ? measured.notes() : MessageLoss.addTo(notes, db, job.name());
-            losses = outbox.settings().keepsRelayed() ? measured.losses() : MessageLoss.addTo(losses, db, job.name());
+            if (outbox.settings().keepsRelayed()) {
+                notes = Stream.concat(measured.notes().stream(), notes.stream().filter(not(losses::contains)))
+                        .distinct()
+                        .toList();
+                losses = measured.losses();
+            } else {
+                notes = MessageLoss.addTo(notes, db, job.name());
+                losses = MessageLoss.addTo(losses, db, job.name());
+            }
         }
         return new JobStatus(
                 job.name(),

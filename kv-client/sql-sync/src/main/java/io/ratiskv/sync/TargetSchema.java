@@ -14,7 +14,7 @@ public record TargetSchema(List<String> statements, List<String> notes) {
     public enum Style {
         /** Wider types than the source's, and no constraint but the key, so that few migrations block the follower. */
         WIDE,
-        /** The source's types, NOT NULL, unique indexes and foreign keys, as release 0.4 has printed them. */
+        /** The source's types, NOT NULL, unique indexes and foreign keys. */
         EXACT
     }
 

@@ -218,10 +218,8 @@ final class ColumnTypesIT {
 
         assertEqual(tables.repair(Capture.of(name, pool).table("items").triggers(false)), rows);
         assertEqual(
-                tables.repair(Follow.of(name + "-copy", pool)
-                        .prefix(tables.prefix())
-                        .toTable("copies")
-                        .strict(true)),
+                tables.repair(
+                        Follow.of(name + "-copy", pool).prefix(tables.prefix()).toTable("copies")),
                 rows);
         assertEqual(
                 tables.repair(Capture.of(name + "-again", tables.database().pool())
@@ -253,7 +251,7 @@ final class ColumnTypesIT {
                 "a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11",
                 "{'a':true,'b':1,'big':18446744073709551615,'doc':{'x':[1]},'seen':'2026-10-25T02:30:00.1234567+02:00'}");
 
-        assertEqual(tables.repair(tables.follow().strict(true)), 1);
+        assertEqual(tables.repair(tables.follow()), 1);
 
         assertThat(tables.database()
                         .rows("SELECT big, doc FROM copies WHERE a AND b AND seen = '2026-10-25 00:30:00.123456'"))
@@ -302,7 +300,7 @@ final class ColumnTypesIT {
             }
         }
         SteppedJob capture = tables.stepped(tables.capture()).drain();
-        SteppedJob follower = tables.stepped(tables.follow().strict(true)).load();
+        SteppedJob follower = tables.stepped(tables.follow()).load();
         assertThat(tables.stored()).containsOnlyKeys(keys);
 
         tables.execute("DELETE FROM items WHERE big = 9007199254740992", "UPDATE items SET n = 1");
@@ -312,7 +310,7 @@ final class ColumnTypesIT {
                 .hasSize(names.size())
                 .containsOnly("9007199254740993|1"));
         assertEqual(tables.verify(tables.capture()), names.size());
-        assertEqual(tables.verify(tables.follow().strict(true)), names.size());
+        assertEqual(tables.verify(tables.follow()), names.size());
     }
 
     @Test
@@ -362,7 +360,7 @@ final class ColumnTypesIT {
                         .count("kv_changes_" + tables.database().name()))
                 .isZero());
         capture.drain();
-        tables.stepped(tables.follow().strict(true)).load();
+        tables.stepped(tables.follow()).load();
         assertThat(tables.database().rows("SELECT id, n, LENGTH(body) FROM copies ORDER BY id"))
                 .containsExactly("1|1|5", "2|1|900000", "3|1|5");
     }

@@ -53,7 +53,7 @@ final class EndToEndIT {
                 .isEqualTo("{\"id\":3,\"name\":\"Ann\",\"credit\":\"12.50\"}");
         // The rows arrive before a job records the end of its load.
         eventually(() -> assertThat(jobs).allMatch(job -> job.status().state() == JobStatus.State.RUNNING));
-        Differences equal = new Differences(2, 0, 0, List.of(), Optional.empty());
+        Differences equal = new Differences(2, 0, 0, List.of(), Optional.empty(), List.of());
         assertThat(sync.verify(shop.name())).isEqualTo(equal);
         assertThat(sync.verify(billing.name())).isEqualTo(equal);
     }

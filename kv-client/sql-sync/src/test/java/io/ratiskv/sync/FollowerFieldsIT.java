@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * No follower drops or reinterprets a field silently, a strict one refuses to, and a check finds the schemas that would
+ * A follower refuses to drop or reinterpret a field, and a check finds the schemas that would
  * block it.
  */
 final class FollowerFieldsIT {
@@ -31,14 +31,10 @@ final class FollowerFieldsIT {
     }
 
     private Follow follow() {
-        return tables.follow().strict(true);
+        return tables.follow();
     }
 
     private Follow ledger() {
-        return defaultLedger().strict(true);
-    }
-
-    private Follow defaultLedger() {
         String queue = tables.database().name();
         fixture.db().queues().declare(QueueSpec.of(queue));
         return Follow.of(queue + "-ledger", tables.database().pool())
@@ -68,26 +64,6 @@ final class FollowerFieldsIT {
     /** Checks the follower together with a capture that need not have run. */
     private List<String> problems(Follow follow) throws SQLException {
         return tables.sync().check(follow, List.of(tables.capture())).problems();
-    }
-
-    @Test
-    void a_check_names_the_columns_that_strictness_would_reset() throws Exception {
-        create(Engine.POSTGRESQL, ORDERS);
-        tables.put("1", "{'customerId':'ann'}");
-        SteppedJob.of(fixture, tables.follow()).load().close();
-        assertThat(tables.sync().check(follow(), List.of()).notes()).isEmpty();
-
-        tables.database().execute("UPDATE copies SET total = 7");
-
-        assertThat(tables.sync().check(follow(), List.of()).notes())
-                .singleElement()
-                .asString()
-                .contains("column total", "resets");
-        assertThat(tables.sync().check(tables.follow(), List.of()).notes()).isEmpty();
-        assertThat(tables.sync()
-                        .check(follow().columns("id", "customer_id"), List.of())
-                        .notes())
-                .isEmpty();
     }
 
     @Test
@@ -146,51 +122,6 @@ final class FollowerFieldsIT {
                         reason -> assertThat(reason).contains("column customer_id", "optional"));
         assertThat(tables.copies()).containsExactly("1|ann|null");
         assertThat(follower.notes()).containsExactly("ignored fields: trace");
-    }
-
-    @Test
-    void by_default_followers_report_unmapped_fields_and_lossy_conversions_without_blocking() throws Exception {
-        create(Engine.POSTGRESQL, "CREATE TABLE copies (id INT PRIMARY KEY, total INT, photo BYTEA, ratio REAL)");
-        Follow follow = tables.follow().columns("total", "photo");
-        Follow ledger = defaultLedger().columns("id", "total", "ratio");
-        tables.put("1", "{'sum':3,'photo':'AQ=='}");
-        send("{'id':2,'sum':3,'ratio':0.123456789012}");
-
-        Differences found = tables.repair(follow);
-        SteppedJob follower = tables.stepped(ledger);
-
-        assertEqual(found, 1);
-        assertThat(String.join("; ", found.notes())).contains("fields: sum", "for: total", "base64: photo");
-        assertThat(consume(follower)).isEmpty();
-        assertThat(String.join("; ", follower.notes())).contains("fields: sum", "for: total", "number: ratio");
-    }
-
-    @Test
-    void a_follower_that_release_0_4_has_made_strict_stays_strict_and_says_so_until_it_has_the_setting()
-            throws Exception {
-        create(Engine.POSTGRESQL, ORDERS);
-        Follow follow = tables.follow().columns("total");
-        Follow ledger = defaultLedger();
-        fixture.db().put(JobKeys.strictKey(follow.name()), "");
-        fixture.db().put(JobKeys.strictKey(ledger.name()), "");
-        assertThat(tables.sync().check(ledger, List.of()).notes())
-                .singleElement()
-                .asString()
-                .contains("setting strict");
-        assertThat(tables.sync().check(ledger.strict(true), List.of()).notes()).isEmpty();
-        tables.put("1", "{'sum':3}");
-        send("{'id':2,'sum':3}");
-
-        try (SteppedJob follower = tables.stepped(follow);
-                SteppedJob consumer = tables.stepped(ledger)) {
-            assertThat(follower.blocked()).contains("column total");
-            assertThat(follower.notes()).anyMatch(note -> note.contains("setting strict"));
-            assertThat(consume(consumer)).singleElement().asString().contains("field sum");
-            assertThat(consumer.notes()).anyMatch(note -> note.contains("setting strict"));
-        }
-
-        assertThat(tables.stepped(follow.strict(false)).load().notes()).noneMatch(note -> note.contains("strict"));
-        assertThat(tables.copies()).containsExactly("1|null|null");
     }
 
     @OnEachDialect
@@ -279,16 +210,13 @@ final class FollowerFieldsIT {
     }
 
     @Test
-    void strict_verification_of_an_empty_prefix_is_incomplete_unless_a_capture_writes_it() throws Exception {
+    void verification_of_an_empty_prefix_is_incomplete_unless_a_capture_writes_it() throws Exception {
         create(Engine.POSTGRESQL, ORDERS, ORDERS.replace("copies", "items"));
         SteppedJob follower = tables.stepped(follow()).load();
 
         assertThat(tables.verify(follow()).incomplete().orElse("")).contains("no capture writes it");
         assertThat(follower.notes()).singleElement().asString().contains("no capture writes it");
         assertThat(tables.sync().check(follow(), List.of()).notes()).isEqualTo(follower.notes());
-        Differences byDefault = tables.verify(tables.follow());
-        assertEqual(byDefault, 0);
-        assertThat(byDefault.notes()).isEqualTo(follower.notes());
 
         tables.stepped(tables.capture()).drain();
         assertEqual(tables.verify(follow()), 0);
@@ -313,7 +241,7 @@ final class FollowerFieldsIT {
         SyncedTables target = SyncedTables.on(
                 fixture, Engine.MYSQL, "CREATE TABLE copies (id BINARY(16) PRIMARY KEY, other BINARY(16))");
 
-        assertThat(problems(target.follow().strict(true).prefix(tables.prefix())))
+        assertThat(problems(target.follow().prefix(tables.prefix())))
                 .hasSize(2)
                 .allMatch(problem -> problem.contains("CHAR(36)"));
     }
@@ -347,22 +275,6 @@ final class FollowerFieldsIT {
     }
 
     @Test
-    void by_default_a_follower_rounds_and_converts_values_and_reports_both() throws Exception {
-        create(
-                Engine.MYSQL,
-                "CREATE TABLE items (id INT PRIMARY KEY, photo VARBINARY(9), doc TEXT)",
-                "CREATE TABLE copies (id INT PRIMARY KEY, photo TEXT, doc JSON, ratio DOUBLE)");
-        tables.execute("INSERT INTO items VALUES (1, 'john', '[1234567890.123456789012]')");
-        tables.stepped(tables.capture()).drain();
-        tables.put("2", "{'ratio':0.12345678901234567890123}");
-
-        Differences found = tables.repair(tables.follow());
-
-        assertEqual(found, 2);
-        assertThat(String.join("; ", found.notes())).contains("number: doc, ratio", "column photo");
-    }
-
-    @Test
     void text_becomes_a_number_only_if_its_notation_is_kept() throws Exception {
         create(
                 Engine.POSTGRESQL,
@@ -375,10 +287,6 @@ final class FollowerFieldsIT {
         tables.execute("UPDATE items SET zip = '01234', total = '1'");
         tables.stepped(tables.capture()).drain();
         assertThat(tables.stepped(follow()).blocked()).contains("column zip", "notation");
-
-        Differences found = tables.repair(tables.follow());
-        assertEqual(found, 1);
-        assertThat(found.notes()).singleElement().asString().contains("notation of a text: zip");
     }
 
     @OnMysqlDialect

@@ -64,7 +64,7 @@ final class LostColumnIT {
                 .drain();
         assertEqual(tables.verify(tables.capture()), 2);
         assertEqual(tables.repair(tables.follow()), 2);
-        assertThat(tables.copies()).containsExactly("1|null|7", "2|null|8");
+        assertThat(tables.copies()).containsExactly("1|7|7", "2|null|8");
     }
 
     @OnAnyServer

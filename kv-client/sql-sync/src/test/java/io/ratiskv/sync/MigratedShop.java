@@ -71,7 +71,6 @@ final class MigratedShop {
         plainSession = fixture.closeLater(plain.newLimitedPool().getConnection());
         capture = random.nextBoolean() ? captured.capture() : captured.capture().columns(COLUMNS);
         follow = Follow.of(target.name(), target.pool())
-                .strict(true)
                 .prefix(captured.prefix())
                 .toTable("copies");
         startJobs();

@@ -12,14 +12,12 @@ import io.ratiskv.client.Message;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.QueuedMessage;
 import io.ratiskv.client.Unrouted;
-import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.sync.internal.outbox.OutboxWorker;
 import io.ratiskv.sync.internal.sql.Database;
 import io.ratiskv.sync.internal.sql.Dialect;
 import io.ratiskv.sync.internal.sql.Session;
 import io.ratiskv.sync.internal.state.JobKeys;
 import io.ratiskv.testing.Jvms;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -43,7 +41,6 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -268,7 +265,6 @@ final class OutboxIT {
             fixture.db().queues().defineTopic(topic, Unrouted.REFUSE);
             assertThat(fixture.db().queues().topicDefinitions()).containsEntry(topic, Unrouted.REFUSE);
         }
-        table = table.requireBinding(!topicRefuses);
         Message event = Message.toTopic(topic).body("event");
         commit(event, message("other"));
 
@@ -283,24 +279,16 @@ final class OutboxIT {
     }
 
     @Test
-    void below_log_format_7_the_relay_checks_for_a_binding_itself(@TempDir Path directory) throws Exception {
-        shop = fixture.database(Engine.POSTGRESQL);
-        table = OutboxTable.of(shop.name(), shop.pool()).requireBinding(true);
-        outbox = Outbox.withoutRelay(table);
-        commit(Message.toTopic("events"));
-        try (EmbeddedMember old = EmbeddedMember.alone(directory).upToFormat(6).start();
-                KvClient db = KvClient.builder().endpoints(old.endpoint()).build();
-                TableSync sync = TableSync.of(db)) {
-            db.queues().define(QueueSpec.of("copy"));
+    void rows_for_a_topic_that_discards_on_purpose_are_not_held() throws Exception {
+        prepare(Engine.POSTGRESQL);
+        String topic = queue + "-topic";
+        fixture.db().queues().defineTopic(topic, Unrouted.DISCARD);
+        commit(Message.toTopic(topic), message("other"));
 
-            RunningJob relay = sync.run(table);
+        startRelay();
 
-            eventually(() -> assertThat(relay.status().toString())
-                    .contains("the topic has no binding", "a leader of release 0.4"));
-            db.queues().bind("events", "copy");
-            awaitEmptyTable();
-            assertThat(db.queues().peek("copy", 0, 2)).hasSize(1);
-        }
+        awaitEmptyTable();
+        assertThat(bodiesOf(queue)).containsExactly("other");
     }
 
     @Test
@@ -710,7 +698,7 @@ final class OutboxIT {
         assertThatThrownBy(() -> Outbox.of(fixture.db(), limited))
                 .isInstanceOf(SyncException.class)
                 .hasMessageContainingAll("kv_outbox", "kvctl sync ddl");
-        assertThat(sync.check(limited)).hasSize(2).allMatch(problem -> problem.contains("CREATE"));
+        assertThat(sync.check(limited)).hasSize(4).allMatch(problem -> problem.contains("CREATE"));
 
         shop.executeAsAdministrator(TableSync.ddl(limited));
         shop.executeAsAdministrator(List.of("REVOKE DELETE ON kv_outbox FROM " + shop.limitedUser()));

@@ -2,8 +2,6 @@ package io.ratiskv.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ratiskv.sync.internal.job.PublishedStatus;
-import io.ratiskv.sync.internal.state.JobKeys;
 import io.ratiskv.transactions.testing.Recording;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -41,18 +39,8 @@ final class OutdatedTriggersIT {
                         .toArray(String[]::new));
     }
 
-    private void reportAsRelease03(Capture capture, long ageMillis) {
-        fixture.db()
-                .put(
-                        JobKeys.statusKey(capture.name()),
-                        "{\"type\":\"CAPTURE\",\"state\":\"RUNNING\",\"problem\":\"\",\"waiting\":0,\"held\":0,"
-                                + "\"lag_ms\":0,\"rewinds\":0,\"duplicates\":0,\"reported_ms\":"
-                                + (System.currentTimeMillis() - ageMillis) + "}");
-    }
-
     @OnEachServer
-    void triggers_of_release_0_3_work_until_the_job_may_replace_them_and_that_release_has_stopped(Engine engine)
-            throws Exception {
+    void triggers_of_release_0_3_work_until_the_job_may_replace_them(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
         Capture job = tables.capture();
         installRelease03(tables, tables.database().name());
@@ -65,33 +53,12 @@ final class OutdatedTriggersIT {
         assertThat(tables.sync().check(job.createTables(false), List.of()))
                 .isEqualTo(new Readiness(List.of(), limited.notes()));
 
-        // A report from the future stays recent on a slow machine.
-        reportAsRelease03(job, -600_000);
-        PublishedStatus.write(fixture.db(), withReportTime(tables.sync().status(job)));
         SteppedJob capture = tables.stepped(job).drain();
-        assertThat(capture.notes()).singleElement().asString().contains("a process of release 0.3");
-
-        reportAsRelease03(job, 600_000);
-        assertThat(capture.inspect().drain().notes()).isEmpty();
+        assertThat(capture.notes()).isEmpty();
         assertThat(limited.inspect().drain().notes()).isEmpty();
         tables.execute("INSERT INTO items VALUES (2, 0)");
         capture.drain();
         assertThat(tables.stored()).containsOnlyKeys("1", "2");
-    }
-
-    private static JobStatus withReportTime(JobStatus status) {
-        return new JobStatus(
-                status.name(),
-                status.type(),
-                JobStatus.State.RUNNING,
-                "",
-                0,
-                0,
-                status.lag(),
-                0,
-                0,
-                status.differences(),
-                status.reported().plusSeconds(600));
     }
 
     @OnMysqlDialect

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ratiskv.sync.internal.capture.SourceLookup;
 import io.ratiskv.sync.internal.follow.FieldMapping;
-import io.ratiskv.sync.internal.follow.Strictness;
+import io.ratiskv.sync.internal.follow.prefix.FilledColumns;
 import io.ratiskv.sync.internal.follow.prefix.TargetTable;
 import io.ratiskv.sync.internal.job.SetupChecks;
 import io.ratiskv.sync.internal.row.FieldNotes;
@@ -68,7 +68,7 @@ final class PrefixFollowerIT {
                 "CREATE TABLE items (id INT PRIMARY KEY, n INT)",
                 "INSERT INTO items VALUES (1, 0)");
         SteppedJob capture = tables.stepped(tables.capture()).drain();
-        SteppedJob follower = tables.stepped(tables.follow().strict(true)).load();
+        SteppedJob follower = tables.stepped(tables.follow()).load();
 
         tables.execute("ALTER TABLE items ADD a INT DEFAULT 1", "UPDATE items SET n = 1");
         capture.inspect().drain();
@@ -83,7 +83,7 @@ final class PrefixFollowerIT {
 
         tables.execute("ALTER TABLE copies DROP n, RENAME COLUMN a TO c, MODIFY b DECIMAL(3, 1)");
         follower.inspect().load();
-        assertThat(tables.copies()).containsExactly("1|null|2.0");
+        assertThat(tables.copies()).containsExactly("1|1|2.0");
     }
 
     @Test
@@ -100,12 +100,13 @@ final class PrefixFollowerIT {
         assertThat(tables.copies()).containsExactly("1|1|2");
     }
 
-    private static String definition(SyncedTables tables) throws SQLException {
-        FieldMapping.Rules rules = new FieldMapping.Rules(
-                tables.follow().settings(), Strictness.STRICT, Optional.empty(), new FieldNotes());
+    private String definition(SyncedTables tables) throws SQLException {
+        FieldMapping.Rules rules =
+                new FieldMapping.Rules(tables.follow().settings(), Optional.empty(), new FieldNotes());
         SourceLookup.Source source = new SourceLookup.Source(SourceLookup.Writer.NO_CAPTURE, Optional.empty());
         return new Database(tables.database().pool())
-                .transaction(session -> TargetTable.read(session, rules, source))
+                .transaction(session ->
+                        TargetTable.read(session, rules, source, new FilledColumns(fixture.db(), rules.settings())))
                 .definition();
     }
 

@@ -109,6 +109,8 @@ final class RecordedJobsIT {
 
     private void assertOutboxContinues(TableSync sync) throws SQLException {
         send(Message.to("orders").body("new"));
+        // The upgrade step for an outbox that has kept no relayed rows, and may not create tables.
+        shop.executeAsAdministrator(TableSync.ddl(outbox));
         sync.run(outbox);
 
         eventually(() -> assertThat(sync.status(outbox).waiting()).isZero());
@@ -201,11 +203,17 @@ final class RecordedJobsIT {
             recording.addAll("sql", Recording.inserts(shop.pool(), table));
         }
         recording.addAll("sql", ddl.stream().distinct().toList());
-        for (String table : List.of("kv_bookmarks", "kv_sync_inbox", "kv_outbox", "kv_changes_customers")) {
+        for (String table : List.of(
+                "kv_bookmarks",
+                "kv_sync_inbox",
+                "kv_outbox",
+                "kv_changes_customers",
+                "kv_relayed_orders",
+                "kv_retention")) {
             recording.addAll("sql", Recording.inserts(shop.pool(), table));
         }
         if (shop.engine().isPostgres()) {
-            for (String table : List.of("kv_outbox", "kv_changes_customers")) {
+            for (String table : List.of("kv_outbox", "kv_changes_customers", "kv_relayed_orders")) {
                 recording.add(
                         "sql", "SELECT setval(pg_get_serial_sequence('" + table + "', 'id'), MAX(id)) FROM " + table);
             }

@@ -118,17 +118,14 @@ final class SetOmissionsIT {
     }
 
     @Test
-    void release_0_4_sees_a_lost_column_until_an_operator_accepts_it_despite_another_omission() throws Exception {
+    void a_lost_column_stays_described_until_an_operator_accepts_it_despite_another_omission() throws Exception {
         SyncedSet set = SyncedSet.shop(fixture, Engine.POSTGRESQL);
         set.source.execute(FILES);
         set.relay();
 
         set.source.execute("ALTER TABLE items DROP price", "ALTER TABLE files DROP CONSTRAINT files_pkey");
         assertThat(set.rejection()).contains("[price]");
-        // The capture of release 0.4 is blocked by a described column that the table lacks.
         assertThat(description(set, "items")).contains("\"name\":\"price\",\"nullable\"");
-        assertThat(fixture.db().get(keys(set).problem().utf8()).orElseThrow().valueText())
-                .contains("upgrade");
 
         assertThatThrownBy(set::resume).hasMessageContaining("table files is not captured");
         assertThat(description(set, "items")).doesNotContain("\"name\":\"price\",\"nullable\"");

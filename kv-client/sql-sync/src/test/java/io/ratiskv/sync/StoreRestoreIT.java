@@ -22,6 +22,7 @@ import io.ratiskv.sync.internal.follow.queue.QueueFollower;
 import io.ratiskv.sync.internal.job.PublishedStatus;
 import io.ratiskv.sync.internal.job.RestorePause;
 import io.ratiskv.sync.internal.outbox.OutboxWorker;
+import io.ratiskv.sync.internal.outbox.RetentionCap;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -38,7 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Outboxes and followers while the store goes back in time. */
 final class StoreRestoreIT {
     private static final String QUEUE = "orders";
-    private static final Duration PERIOD = Duration.ofDays(1);
 
     @RegisterExtension
     final SyncFixture fixture = new SyncFixture();
@@ -53,7 +53,7 @@ final class StoreRestoreIT {
     private void prepare(Engine engine) throws Exception {
         store = fixture.closeLater(new RestorableStore(directory));
         shop = fixture.database(engine);
-        table = OutboxTable.of("orders", shop.pool()).keepRelayed(PERIOD);
+        table = OutboxTable.of("orders", shop.pool());
         declare();
     }
 
@@ -136,9 +136,7 @@ final class StoreRestoreIT {
     void the_queue_has_each_row_once_and_in_order_after_restores_to_earlier_later_and_sibling_backups(Engine engine)
             throws Exception {
         prepare(engine);
-        table = OutboxTable.of("orders", shop.newLimitedPool())
-                .createTables(false)
-                .keepRelayed(PERIOD);
+        table = OutboxTable.of("orders", shop.newLimitedPool()).createTables(false);
         shop.executeAsAdministrator(TableSync.ddl(table));
         assertThat(TableSync.of(db()).check(table)).isEmpty();
         relay("a1");
@@ -269,7 +267,7 @@ final class StoreRestoreIT {
         assertThat(notes()).isEmpty();
 
         send("not kept");
-        assertThat(relay(plain).drain().notes()).singleElement().asString().contains("has no keep-relayed");
+        assertThat(relay(plain).drain().notes()).singleElement().asString().contains("keep-relayed is 0");
         store.restore(begun);
         relay();
 
@@ -310,7 +308,7 @@ final class StoreRestoreIT {
         relay();
 
         replaceStore();
-        commit(List.of(sale.body("b1"), Message.toTopic("unbound").body("first sending")));
+        commit(List.of(sale.body("b1")));
         send("other");
         SteppedJob relay = relay(table);
         relay.until(() -> assertThat(queued()).containsExactly("other"));
@@ -387,24 +385,67 @@ final class StoreRestoreIT {
     }
 
     @OnEachDialect
-    void an_optional_retention_begins_once_an_administrator_has_created_its_tables(Engine engine) throws Exception {
+    void an_outbox_without_the_tables_for_kept_rows_waits_until_an_administrator_has_created_them(Engine engine)
+            throws Exception {
         prepare(engine);
-        OutboxTable plain = OutboxTable.of("orders", shop.newLimitedPool());
+        table = OutboxTable.of("orders", shop.newLimitedPool());
+        OutboxTable plain = table.keepRelayed(Duration.ZERO);
         shop.executeAsAdministrator(TableSync.ddl(plain));
-        table = plain.keepRelayedIfPossible(PERIOD);
         send("a1");
-        SteppedJob relay = relay(table).drain();
+        relay(plain).drain();
+        assertThat(TableSync.of(db()).check(table))
+                .hasSize(2)
+                .allMatch(problem -> problem.contains("kvctl sync ddl") && problem.contains("keep-relayed to 0"));
+
+        send("a2");
+        SteppedJob relay = relay(table);
+        assertThat(relay.blocked()).contains("kv_relayed_orders", "kvctl sync ddl", "keep-relayed to 0");
         assertThat(queued()).containsExactly("a1");
-        assertThat(relay.notes()).singleElement().asString().contains("keeps no relayed rows", "kvctl sync ddl");
-        assertThat(TableSync.of(db()).check(table, List.of())).isEqualTo(new Readiness(List.of(), relay.notes()));
 
         shop.executeAsAdministrator(TableSync.ddl(table));
-        send("a2");
-
-        assertThat(relay.inspect().drain().notes()).isEmpty();
+        assertThat(relay.drain().notes()).isEmpty();
         assertThat(take(QUEUE, false).origin()).isEmpty();
         assertThat(take(QUEUE, false).origin()).isPresent();
         assertThat(TableSync.keepsRelayed(db(), "orders")).isTrue();
+    }
+
+    private SteppedJob relayWithin(RetentionCap cap, String... kept) {
+        SteppedJob relay = SteppedJob.of(fixture, new OutboxWorker(db(), table.settings(), System::nanoTime, cap));
+        return relay.until(() -> {
+            relay.inspect();
+            assertThat(shop.rows("SELECT message_group FROM kv_relayed_orders ORDER BY id"))
+                    .containsExactly(kept);
+        });
+    }
+
+    @OnEachDialect
+    void rows_beyond_the_cap_are_pruned_and_only_a_restore_behind_them_reports_a_loss(Engine engine) throws Exception {
+        prepare(engine);
+        List<Path> backups = new ArrayList<>();
+        for (String body : List.of("a1", "a2", "a3", "a4")) {
+            commit(List.of(Message.to(QUEUE).group(body).body(body)));
+            relay();
+            if (backups.size() < 2) {
+                backups.add(store.backUp());
+            }
+        }
+        assertThat(relayWithin(new RetentionCap(4, 8), "a1", "a2", "a3", "a4").notes())
+                .isEmpty();
+        relayWithin(new RetentionCap(3, 8), "a2", "a3", "a4");
+        assertThat(relayWithin(new RetentionCap(4, 5), "a3", "a4").notes())
+                .singleElement()
+                .asString()
+                .contains("before their period ends");
+
+        store.restore(backups.get(1));
+        relay();
+        assertThat(queued()).containsExactly("a1", "a2", "a3", "a4");
+        assertThat(notes()).isEmpty();
+
+        store.restore(backups.get(0));
+        relay();
+        assertThat(queued()).containsExactly("a1", "a3", "a4");
+        assertThat(notes()).singleElement().asString().contains("may be lost", "before the oldest kept row");
     }
 
     @Test

@@ -31,19 +31,12 @@ final class SyncGuide {
                 .table("customers")
                 .columns("id", "name")
                 .toPrefix("tables/customers/"));
-        sync.run(Follow.of("billing", billing)
-                .prefix("tables/customers/")
-                .toTable("customers_copy")
-                .strict(true));
+        sync.run(Follow.of("billing", billing).prefix("tables/customers/").toTable("customers_copy"));
 
         Differences found = sync.verify("billing");
-        sync.run(Follow.of("ledger", billing)
-                .queue("payments")
-                .toTable("payments")
-                .strict(true));
+        sync.run(Follow.of("ledger", billing).queue("payments").toTable("payments"));
         sync.run(Follow.of("invoices", billing)
                 .queue("orders")
-                .strict(true)
                 .columns("id", "customer_id", "coupon")
                 .optional("coupon")
                 .ignore("traceId"));

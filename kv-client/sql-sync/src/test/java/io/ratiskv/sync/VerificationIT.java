@@ -242,7 +242,7 @@ final class VerificationIT {
 
         Differences found = tables.sync().verify(tables.capture(), compared -> capture.drain());
 
-        assertThat(found).isEqualTo(new Differences(0, 1, 0, List.of(), Optional.empty()));
+        assertThat(found).isEqualTo(new Differences(0, 1, 0, List.of(), Optional.empty(), List.of()));
     }
 
     @Test

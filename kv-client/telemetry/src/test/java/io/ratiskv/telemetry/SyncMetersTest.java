@@ -21,7 +21,21 @@ class SyncMetersTest {
 
     private static JobStatus status(String name, State state, OptionalLong differences) {
         return new JobStatus(
-                name, Job.Type.CAPTURE, state, "", 7, 5, Duration.ofMillis(1500), 2, 3, differences, Instant.EPOCH);
+                name,
+                Job.Type.CAPTURE,
+                state,
+                "",
+                7,
+                5,
+                Duration.ofMillis(1500),
+                2,
+                3,
+                differences,
+                Instant.EPOCH,
+                List.of(),
+                Optional.empty(),
+                JobStatus.Remedy.NONE,
+                List.of());
     }
 
     private void bind(JobStatus status) {
@@ -77,7 +91,10 @@ class SyncMetersTest {
                     0,
                     OptionalLong.empty(),
                     Instant.EPOCH,
-                    List.of(note)));
+                    List.of(note),
+                    Optional.empty(),
+                    JobStatus.Remedy.NONE,
+                    note.contains("lost") ? List.of(note) : List.of()));
             assertThat(meters.get("ratis.kv.sync.loss").gauge().value()).isEqualTo(note.contains("lost") ? 1 : 0);
         }
     }
@@ -104,7 +121,9 @@ class SyncMetersTest {
                 OptionalLong.empty(),
                 Instant.ofEpochSecond(100),
                 List.of(),
-                Optional.of(Instant.ofEpochSecond(10))));
+                Optional.of(Instant.ofEpochSecond(10)),
+                JobStatus.Remedy.NONE,
+                List.of()));
         System.gc();
 
         assertThat(value("consistent.age", "customers")).isNaN();

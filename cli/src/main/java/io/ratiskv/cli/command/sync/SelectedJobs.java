@@ -49,8 +49,7 @@ final class SelectedJobs implements AutoCloseable {
     }
 
     static SyncFile read(Session session, Path file) throws IOException {
-        return SyncFile.read(
-                session.resolve(file), file.toString(), session.console().environment());
+        return SyncFile.read(session.resolve(file), file.toString());
     }
 
     /** Returns the named jobs in the order of {@link SyncFile#jobs}, or all if there are no names. */

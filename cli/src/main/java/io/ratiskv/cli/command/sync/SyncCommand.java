@@ -44,7 +44,6 @@ import picocli.CommandLine.Parameters;
             "  kvctl sync status                show all jobs of the cluster",
             "",
             "A file:",
-            "  defaults: \"0.7\"",
             "  databases:",
             "    shop: {url: \"jdbc:mariadb://db1/shop\", user: sync, password-file: shop.password}",
             "    billing: {url: \"jdbc:postgresql://db2/billing\", user: sync, password-file: billing.password}",
@@ -333,9 +332,9 @@ public final class SyncCommand extends CommandGroup {
             }
             if (!others.isEmpty()) {
                 session.console()
-                        .note("this does not decide for the followers outside " + file + " (" + printable(others)
-                                + "). One that uses a lost table or column stays blocked until its own operator decides,"
-                                + " unless it still runs release 0.4 or 0.5, which stops writing them");
+                        .note(
+                                "this does not decide for the followers outside " + file + " (" + printable(others)
+                                        + "). One that uses a lost table or column stays blocked until its own operator decides");
             }
         }
     }

@@ -27,7 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -73,8 +73,7 @@ final class SyncDdlCommand extends SessionCommand {
             names = "--style",
             paramLabel = "STYLE",
             description = "With --tables: wide for wider types than the source's and no constraint but the key, or"
-                    + " exact for the source's types and constraints. Default: exact with the defaults of release 0.4,"
-                    + " otherwise wide.")
+                    + " exact for the source's types and constraints. Default: wide.")
     private TargetSchema.@Nullable Style style;
 
     /** Connected only if a set must be read from the store. */
@@ -115,13 +114,12 @@ final class SyncDdlCommand extends SessionCommand {
             throw new UsageException("--style applies only to --tables; add that option, or remove it");
         }
         SyncFile definitions = SelectedJobs.read(session, file);
-        Optional<TargetSchema.Style> chosen = Optional.ofNullable(style).or(definitions::tableStyle);
         List<FileJob> all = definitions.jobs();
         List<FileJob> selected = select(all);
-        if (tables && chosen.isEmpty()) {
+        if (tables && style == null) {
             session.console()
                     .note("the tables have wide types and no constraint but their key; --style exact prints the"
-                            + " source's types and constraints, as release 0.4 did");
+                            + " source's types and constraints");
         }
         Map<DatabasePool, Script> scripts = new LinkedHashMap<>();
         selected.forEach(job ->
@@ -132,8 +130,8 @@ final class SyncDdlCommand extends SessionCommand {
             code = jobs.forEach(job -> {
                 Script script = scripts.computeIfAbsent(job.database(), Script::new);
                 if (tables && job.job() instanceof FollowSet set) {
-                    TargetSchema schema =
-                            TableSync.targetSchema(set, others, this::store, chosen.orElse(TargetSchema.Style.WIDE));
+                    TargetSchema schema = TableSync.targetSchema(
+                            set, others, this::store, Objects.requireNonNullElse(style, TargetSchema.Style.WIDE));
                     script.add(job, schema.statements());
                     script.notes.addAll(schema.notes());
                 } else {

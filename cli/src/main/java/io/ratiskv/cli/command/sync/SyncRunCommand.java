@@ -69,7 +69,6 @@ final class SyncRunCommand extends SessionCommand {
                 KvClient db = session.connect();
                 MetricsPort _ = address == null ? null : new MetricsPort(address, registry::scrape);
                 TableSync sync = TableSync.of(db, read.definitions())) {
-            read.defaultsNotice().ifPresent(session.console()::note);
             for (FileJob job : selected) {
                 SyncMeters.bind(registry, sync.run(job.job()));
             }

@@ -125,10 +125,10 @@ final class SyncSetCommandIT {
         Run tables = offline("sync ddl sync.yaml --tables --database shop").expect(0);
         assertThat(tables.out()).contains("-- Note: in invoices.gr\u00fcn?;;");
         assertThat(tables.err()).contains("--style exact");
-        Files.writeString(
-                directory.resolve("old.yaml"), "defaults: 0.4\n" + Files.readString(directory.resolve("sync.yaml")));
-        assertThat(offline("sync ddl old.yaml --tables --database shop").out()).contains("`id` INT NOT NULL");
-        assertThat(offline("sync ddl old.yaml --tables --database shop --style wide")
+        assertThat(offline("sync ddl sync.yaml --tables --database shop --style exact")
+                        .out())
+                .contains("`id` INT NOT NULL");
+        assertThat(offline("sync ddl sync.yaml --tables --database shop --style wide")
                         .out())
                 .isEqualTo(tables.out());
         pipe(mariadb, tables.out());

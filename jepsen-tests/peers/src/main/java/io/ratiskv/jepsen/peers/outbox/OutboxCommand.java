@@ -249,7 +249,10 @@ public final class OutboxCommand extends ClusterBenchmark {
             case OURS, OURS_WAKING ->
                 new RatisKvSender(
                         database.pool(),
-                        Outbox.of(store, database.engine().toString(), database.pool()),
+                        Outbox.of(
+                                store,
+                                OutboxTable.of(database.engine().toString(), database.pool())
+                                        .keepRelayed(Duration.ZERO)),
                         variant == Variant.OURS_WAKING);
             case OURS_KEEPING ->
                 new RatisKvSender(

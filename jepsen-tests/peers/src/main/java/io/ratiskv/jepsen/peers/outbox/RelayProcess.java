@@ -4,6 +4,7 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.sync.Outbox;
 import io.ratiskv.sync.OutboxTable;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -26,7 +27,8 @@ public final class RelayProcess {
         KvClient store =
                 KvClient.builder().endpoints(arguments[0].split(",", -1)).build();
         OutboxTable table = OutboxTable.of(arguments[2], AccountDatabase.openPool(arguments[1], CONNECTIONS))
-                .table(arguments[2]);
+                .table(arguments[2])
+                .keepRelayed(Duration.ZERO);
         try (Outbox outbox = Outbox.of(store, table)) {
             while (true) {
                 TimeUnit.SECONDS.sleep(COLLECTION_INTERVAL_SECONDS);

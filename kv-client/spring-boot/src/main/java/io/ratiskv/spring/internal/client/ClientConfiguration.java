@@ -2,7 +2,6 @@ package io.ratiskv.spring.internal.client;
 
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvClientBuilder;
-import io.ratiskv.client.internal.defaults.Defaults;
 import io.ratiskv.client.internal.support.Refusals;
 import io.ratiskv.spring.KvClientCustomizer;
 import io.ratiskv.spring.KvProperties;
@@ -67,12 +66,6 @@ public class ClientConfiguration {
                 "{}. The application starts, but its calls fail until the cluster is available. {}.",
                 sentence,
                 problem.remedy());
-    }
-
-    /** For the sync jobs. */
-    @Bean
-    Defaults kvDefaults(Environment environment) {
-        return Defaults.parse(environment.getProperty("ratis-kv.defaults", ""));
     }
 
     @Bean(StartupOutage.BEAN_NAME)

@@ -41,6 +41,14 @@ public final class RetiredProperties extends AbstractBindHandler {
                     "Set ratis-kv.transactions.join=true if this service takes part in its callers' transactions."
                             + " Otherwise call it without the header Ratis-Kv-Transaction."),
             new Retired(
+                    "outbox.require-binding",
+                    "Let a topic without a binding discard its messages with 'kvctl topic define TOPIC --unrouted"
+                            + " discard'."),
+            new Retired(
+                    "sync.follows.*.strict",
+                    "A follower never stores a value inexactly; accept particular fields and columns with ignore,"
+                            + " optional or base64."),
+            new Retired(
                     "sagas.endless-retries",
                     "Undos and steps after the pivot are retried until they succeed; use 'kvctl saga stop' to stop"
                             + " one."));

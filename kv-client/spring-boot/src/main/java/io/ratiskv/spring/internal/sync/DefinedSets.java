@@ -165,8 +165,7 @@ final class DefinedSets implements Sets {
                 throw new KvPositionException(
                         Reason.OPEN_TRANSACTION,
                         "the caller has no position for its writes to the set " + follower.source() + ", because it was"
-                                + " in a transaction; call or send after the commit, or send through an outbox whose"
-                                + " relay has release 0.4 or later",
+                                + " in a transaction; call or send after the commit, or send through an outbox",
                         null);
             }
             for (String position : positions.of(follower.source())) {

@@ -1,6 +1,5 @@
 package io.ratiskv.spring.internal.sync;
 
-import io.ratiskv.client.internal.defaults.Defaults;
 import io.ratiskv.spring.KvProperties;
 import io.ratiskv.spring.KvSetupException;
 import io.ratiskv.spring.KvSyncProperties;
@@ -11,7 +10,6 @@ import io.ratiskv.sync.Follow;
 import io.ratiskv.sync.FollowSet;
 import io.ratiskv.sync.Job;
 import io.ratiskv.sync.OutboxTable;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -34,12 +32,10 @@ final class JobDefinitions {
 
     private final KvProperties properties;
     private final ListableBeanFactory beans;
-    private final Defaults defaults;
 
     JobDefinitions(KvProperties properties, ListableBeanFactory beans) {
         this.properties = properties;
         this.beans = beans;
-        this.defaults = beans.getBean(Defaults.class);
     }
 
     /** Returns the table of the {@code KvOutbox}. */
@@ -60,7 +56,7 @@ final class JobDefinitions {
                         settings.table(),
                         settings.createTables(),
                         settings.keepRelayed(),
-                        settings.requireBinding()));
+                        null));
     }
 
     /** Returns the jobs that this process runs. */
@@ -118,14 +114,7 @@ final class JobDefinitions {
     private OutboxTable outbox(String path, String name, KvSyncProperties.Outbox settings) {
         OutboxTable job = named(path, settings.dataSource(), pool -> OutboxTable.of(name, pool));
         job = with(job, path + ".keep-relayed", settings.keepRelayed(), OutboxTable::keepRelayed);
-        if (settings.keepRelayed() == null && defaults.selects(Defaults.Change.KEEP_RELAYED, path + ".keep-relayed")) {
-            job = job.keepRelayedIfPossible(Duration.ofDays(1));
-        }
-        Boolean requireBinding = settings.requireBinding();
-        job = job.requireBinding(
-                requireBinding != null
-                        ? requireBinding
-                        : defaults.selects(Defaults.Change.REQUIRE_BINDING, path + ".require-binding"));
+        job = with(job, path + ".require-binding", settings.requireBinding(), OutboxTable::requireBinding);
         return with(job, path + ".table", settings.table(), OutboxTable::table).createTables(settings.createTables());
     }
 
@@ -158,10 +147,6 @@ final class JobDefinitions {
         job = with(job, path + ".optional", array(settings.optional()), Follow::optional);
         job = with(job, path + ".ignore", array(settings.ignore()), Follow::ignore);
         job = with(job, path + ".base64", array(settings.base64()), Follow::base64);
-        job = with(job, path + ".strict", settings.strict(), Follow::strict);
-        if (settings.strict() == null && defaults.selects(Defaults.Change.STRICT_FOLLOWERS, path + ".strict")) {
-            job = job.strict(true);
-        }
         return job.continuousComparison(settings.continuousComparison()).createTables(settings.createTables());
     }
 

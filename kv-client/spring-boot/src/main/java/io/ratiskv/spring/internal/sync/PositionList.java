@@ -24,7 +24,7 @@ final class PositionList {
     private static final String SET = "[a-z0-9][a-z0-9_-]{0,39}";
     private static final Pattern POSITION = Pattern.compile("(" + SET + "\\.[0-9a-f]{8})\\.([1-9][0-9]{0,17})");
 
-    /** The second form is the placeholder of an outbox, which a relay of release 0.3 does not replace. */
+    /** The second form is the placeholder of an outbox, which its relay has not replaced. */
     private static final Pattern MISSING = Pattern.compile("(" + SET + ")(?:\\.open|@[\\w.*%+-]*)");
 
     private final Map<String, Long> numbersBySource = new TreeMap<>();

@@ -3,7 +3,6 @@ package io.ratiskv.sync.internal.capture;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.JobBlockedException;
-import io.ratiskv.sync.internal.job.PublishedStatus;
 import io.ratiskv.sync.internal.job.SetupChecks;
 import io.ratiskv.sync.internal.job.Ticker;
 import io.ratiskv.sync.internal.settings.CaptureSettings;
@@ -124,10 +123,6 @@ final class CaptureTriggers {
         if (drawback.remedy().isEmpty()) {
             return Optional.of("the primary key has not changed yet");
         }
-        if (PublishedStatus.isRunByRelease03(db, capture.name())) {
-            // That process would put its own triggers back.
-            return Optional.of("a process of release 0.3 has run the job within the last minute");
-        }
         Optional<String> obstacle = obstacle(plan);
         return obstacle.isPresent()
                 ? obstacle
@@ -139,8 +134,8 @@ final class CaptureTriggers {
             hasLoggedStatements = true;
             LOG.log(
                     Level.WARNING,
-                    "job {0}: the triggers of table {1} {2}. The job has not replaced them; see its status. Once no"
-                            + " process of release 0.3 runs it, these statements do:\n{3};",
+                    "job {0}: the triggers of table {1} {2}. The job has not replaced them; see its status."
+                            + " These statements do:\n{3};",
                     capture.name(),
                     plan.info().name(),
                     drawback.description(),

@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The columns that a capture's values have so far. A follower resets a column whose field is missing, so a capture of
- * all columns must not lose one without an operator's decision. The list is a key in the store, so that it is restored
+ * The columns that a capture's values have so far. A follower stops updating a column without a field, so a capture
+ * of all columns must not lose one without an operator's decision. The list is a key in the store, so that it is restored
  * together with the values that it describes.
  *
  * <p>Read the list before the table's definition. Otherwise a column that another process has just added would seem to
@@ -66,7 +66,7 @@ final class CapturedColumns {
         if (!lost.isEmpty() && capture.columns().isEmpty()) {
             throw new JobBlockedException("table " + plan.info().name() + " no longer has the captured "
                             + (lost.size() == 1 ? "column " : "columns ") + String.join(", ", lost)
-                            + ", or the user has lost the privilege to read it, and followers would reset it in every row; undo"
+                            + ", or the user has lost the privilege to read it, and followers would stop updating it; undo"
                             + " the change, or prepare the followers' tables and accept it: run 'kvctl sync resume FILE "
                             + capture.name() + " --send', or list the job's columns")
                     .offering(Remedy.SEND);

@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * What a capture last saw of its table. It is a key in the store, so that a restore of the database leaves it alone.
- * It is not part of the bookmark's definition, which a process of release 0.3 must be able to derive as well.
+ * It is not part of the bookmark's definition, because a change of that stored formula would cause a repair.
  *
  * @param created see {@link io.ratiskv.sync.internal.sql.Incarnation#created}
  * @param layout see {@link CapturePlan#layout}

@@ -2,7 +2,6 @@ package io.ratiskv.sync.internal.capture;
 
 import io.ratiskv.client.AccessControl;
 import io.ratiskv.client.Grant;
-import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
@@ -33,7 +32,7 @@ public final class SourceLookup {
         UNKNOWN
     }
 
-    /** @param schema empty unless the writer is a capture; one of release 0.3 does not publish it */
+    /** @param schema empty unless the writer is a capture that has published it; see {@link SourceSchema} */
     public record Source(Writer writer, Optional<SourceSchema> schema) {
         public static Source of(SourceSchema schema) {
             return new Source(Writer.CAPTURE, Optional.of(schema));
@@ -100,14 +99,10 @@ public final class SourceLookup {
 
     /** Fails like a denied read, without sending one. Until roles are enforced, the job uses what the read returns. */
     private static void requireReadable(KvClient db, KeyRange keys) {
-        try {
-            AccessControl access = db.accessControl();
-            if (!access.isGranted(Grant.of(Grant.Verb.READ, keys)).orElse(true)
-                    && access.status().required()) {
-                throw new PermissionDeniedException("the store's user may not read " + keys, null);
-            }
-        } catch (UnsupportedOperationException | InvalidArgumentException unknown) {
-            // Release 0.1 has no users.
+        AccessControl access = db.accessControl();
+        if (!access.isGranted(Grant.of(Grant.Verb.READ, keys)).orElse(true)
+                && access.status().required()) {
+            throw new PermissionDeniedException("the store's user may not read " + keys, null);
         }
     }
 

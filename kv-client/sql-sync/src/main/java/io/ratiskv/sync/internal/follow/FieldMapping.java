@@ -6,7 +6,6 @@ import io.ratiskv.sync.internal.job.SetupChecks;
 import io.ratiskv.sync.internal.row.FieldNames;
 import io.ratiskv.sync.internal.row.FieldNotes;
 import io.ratiskv.sync.internal.row.NumericText;
-import io.ratiskv.sync.internal.row.RowValues;
 import io.ratiskv.sync.internal.settings.FollowSettings;
 import io.ratiskv.sync.internal.sql.Column;
 import io.ratiskv.sync.internal.sql.Json;
@@ -25,8 +24,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Assigns the fields of a follower's values to its columns, and rejects or notes whatever would be lost or
- * reinterpreted.
+ * Assigns the fields of a follower's values to its columns, and rejects whatever would be lost or reinterpreted.
  *
  * @param columns the columns that the follower writes
  * @param key those of them that come from the key; empty for a queue
@@ -44,12 +42,7 @@ public record FieldMapping(
         Map<Column, SourceSchema.Field> sources) {
 
     /** @param source the capture's schema, if it is known */
-    public record Rules(
-            FollowSettings settings, Strictness strictness, Optional<SourceSchema> source, FieldNotes notes) {
-        public boolean isStrict() {
-            return strictness != Strictness.LENIENT;
-        }
-    }
+    public record Rules(FollowSettings settings, Optional<SourceSchema> source, FieldNotes notes) {}
 
     /** @param problems receives the reasons why the table does not fit the settings or the source */
     public static FieldMapping of(
@@ -66,10 +59,7 @@ public record FieldMapping(
                 required,
                 named("base64", settings.base64(), table, columns, problems),
                 rules.source().map(source -> sources(settings, source, table)).orElse(Map.of()));
-        rules.notes().concern(List.of(table.columns(), rules.source(), rules.strictness()));
-        if (rules.strictness() == Strictness.INHERITED) {
-            rules.notes().addSentence(Strictness.inheritedNote(settings.name()));
-        }
+        rules.notes().concern(List.of(table.columns(), rules.source()));
         settings.ignored().forEach(field -> rules.notes().add(FieldNotes.Topic.IGNORED, field));
         columns.stream()
                 .filter(Column::hasObjectIds)
@@ -138,40 +128,36 @@ public record FieldMapping(
         assign(fields.keySet()).forEach((column, name) -> {
             Object value = fields.getOrDefault(name, Json.Null.NULL);
             if (value != Json.Null.NULL && isEncodingUnknown(column)) {
-                object(FieldNotes.Topic.DECODED, column.name(), unknownEncoding(column));
+                throw new IllegalArgumentException(unknownEncoding(column));
             }
             if (value instanceof String text && losesNotation(column, text)) {
-                object(
-                        FieldNotes.Topic.PARSED,
-                        column.name(),
-                        "column " + column.name() + " of type " + column.type() + " would turn a text into a number"
-                                + " and lose its notation, such as leading zeros; use a text column");
+                throw new IllegalArgumentException("column " + column.name() + " of type " + column.type()
+                        + " would turn a text into a number and lose its notation, such as leading zeros; use a text"
+                        + " column");
             }
-            values.put(column, rules.isStrict() ? value : tolerated(column, value));
+            values.put(column, value);
         });
         return values;
+    }
+
+    /** Returns the columns that have a field in a value, whether or not it fits; none if that is not an object. */
+    public List<Column> filledBy(Bytes json) {
+        Map<String, Object> fields;
+        try {
+            fields = Json.parseObject(json);
+        } catch (IllegalArgumentException e) {
+            // Reading the value reports this, with its key.
+            return List.of();
+        }
+        Set<String> names =
+                match(rules.settings(), fields.keySet(), table).fieldOfColumn().keySet();
+        return columns.stream().filter(column -> names.contains(column.name())).toList();
     }
 
     /** A string that no capture describes as text may be a decimal, for which JSON has no other exact form. */
     private boolean losesNotation(Column column, String text) {
         SourceSchema.Field source = sources.get(column);
         return NumericText.losesNotation(column.kind(), text, source != null && source.kind() == Kind.TEXT);
-    }
-
-    private Object tolerated(Column column, Object value) {
-        Optional<Object> approximation;
-        try {
-            approximation = column.kind().approximation(value);
-        } catch (IllegalArgumentException e) {
-            throw RowValues.misfit(column, String.valueOf(e.getMessage()));
-        }
-        if (approximation.isPresent()) {
-            rules.notes()
-                    .add(
-                            column.kind() == Kind.BINARY ? FieldNotes.Topic.DECODED : FieldNotes.Topic.ROUNDED,
-                            column.name());
-        }
-        return approximation.orElse(value);
     }
 
     /** A binary part of the key is hexadecimal there, and its field must agree with it. */
@@ -196,7 +182,7 @@ public record FieldMapping(
             List<String> candidates = names.ambiguous().get(column.name());
             if (field != null) {
                 assigned.put(column, field);
-            } else if (candidates != null && rules.isStrict()) {
+            } else if (candidates != null) {
                 throw new IllegalArgumentException("it is ambiguous whether column " + column.name() + " is meant by "
                         + list(candidates) + "; name a column exactly like its field, or list a field in the job's"
                         + " setting ignore");
@@ -213,26 +199,17 @@ public record FieldMapping(
         if (isQueue && assigned.isEmpty()) {
             throw new IllegalArgumentException("none of its fields is named like a column");
         }
-        if (rules.isStrict() && !unfilled.isEmpty()) {
+        if (!unfilled.isEmpty()) {
             throw new IllegalArgumentException("no field fills the listed " + plural("column", unfilled)
                     + (unused.isEmpty() ? "" : ", and no column takes the " + plural("field", unused))
                     + "; correct the names, or list the column in the job's setting optional");
         }
-        if (rules.isStrict() && isQueue && !unused.isEmpty()) {
+        if (isQueue && !unused.isEmpty()) {
             throw new IllegalArgumentException("no column takes the " + plural("field", unused)
                     + "; add a column, or list the field in the job's setting ignore");
         }
-        unfilled.forEach(column -> rules.notes().add(FieldNotes.Topic.UNFILLED, column));
         unused.forEach(field -> rules.notes().add(FieldNotes.Topic.IGNORED, field));
         return assigned;
-    }
-
-    /** @throws IllegalArgumentException with the reason, unless the job only notes such cases */
-    public void object(FieldNotes.Topic topic, String name, String reason) {
-        if (rules.isStrict()) {
-            throw new IllegalArgumentException(reason);
-        }
-        rules.notes().add(topic, name);
     }
 
     private static String plural(String noun, List<String> names) {
@@ -252,7 +229,7 @@ public record FieldMapping(
         boolean isDescribed = rules.source().isPresent();
         for (Column column : table.columns()) {
             boolean isWritten = columns.contains(column);
-            if (isWritten && !isDescribed && rules.isStrict() && isEncodingUnknown(column)) {
+            if (isWritten && !isDescribed && isEncodingUnknown(column)) {
                 checks.add(unknownEncoding(column));
             }
             boolean isFilled = key.contains(column) || (isWritten && (!isDescribed || sources.containsKey(column)));

@@ -73,9 +73,8 @@ public final class SourceFit {
         Map<String, String> partOfColumn = FieldNames.match(parts, columns).fieldOfColumn();
         boolean isSwapped = partOfColumn.entrySet().stream()
                 .anyMatch(pair -> columns.indexOf(pair.getKey()) != parts.indexOf(pair.getValue()));
-        boolean isGuessed = columns.size() - partOfColumn.size() > 1
-                && mapping.rules().isStrict()
-                && settings.key().isEmpty();
+        boolean isGuessed =
+                columns.size() - partOfColumn.size() > 1 && settings.key().isEmpty();
         return isSwapped || isGuessed
                 ? Optional.of(both + "; set the job's key to these columns in the source's order")
                 : Optional.empty();

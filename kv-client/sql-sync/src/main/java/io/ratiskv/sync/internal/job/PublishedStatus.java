@@ -14,10 +14,10 @@ import io.ratiskv.sync.Job;
 import io.ratiskv.sync.JobStatus;
 import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.sql.Json;
-import io.ratiskv.sync.internal.state.FormerReports;
 import io.ratiskv.sync.internal.state.JobKeys;
 import io.ratiskv.sync.internal.state.MessageLoss;
 import io.ratiskv.sync.internal.state.StoreCalls;
+import io.ratiskv.sync.internal.state.StoredRemedy;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,9 +37,6 @@ public final class PublishedStatus {
     private static final Duration STALE_AFTER = Duration.ofMinutes(1);
 
     private static final int PAGE_KEYS_MAX = 500;
-
-    /** Each of this many processes has a report among as many of the latest. */
-    private static final int REPORTS_MAX = 200;
 
     private static final System.Logger LOG = System.getLogger("io.ratiskv.sync");
 
@@ -116,24 +113,6 @@ public final class PublishedStatus {
                 losses);
     }
 
-    /** Returns whether one of the recent reports lacks the field that release 0.4 has added. */
-    public static boolean isRunByRelease03(Kv db, String job) {
-        Optional<KeyValue> entry = db.get(JobKeys.statusKey(job));
-        for (int i = 0; i < REPORTS_MAX && entry.isPresent(); i++) {
-            Bytes report = entry.get().value();
-            if (parse(job, report, OptionalLong.empty())
-                    .filter(status -> status.state() != JobStatus.State.STOPPED)
-                    .isEmpty()) {
-                return false;
-            }
-            if (!Json.parseObject(report).containsKey("notes")) {
-                return true;
-            }
-            entry = StoreCalls.previous(db, entry.get());
-        }
-        return false;
-    }
-
     public static List<JobStatus> readAll(Kv db) {
         return jobsWith(db, JobKeys::statusKey).stream()
                 .flatMap(job -> read(db, job).stream())
@@ -187,8 +166,6 @@ public final class PublishedStatus {
                     isStale ? JobStatus.State.STOPPED : JobStatus.State.valueOf(Json.string(fields.get("state")));
             String problem = isStale ? "" : Json.string(fields.get("problem"));
             List<String> notes = texts(fields.getOrDefault("notes", List.of()));
-
-            Object losses = fields.get("losses");
             return Optional.of(new JobStatus(
                     job,
                     Job.Type.valueOf(Json.string(fields.get("type"))),
@@ -205,8 +182,8 @@ public final class PublishedStatus {
                     Optional.ofNullable(fields.get("consistent_ms"))
                             .map(Json::integer)
                             .map(Instant::ofEpochMilli),
-                    isStale ? Remedy.NONE : FormerReports.remedy(fields.get("remedy"), state, problem),
-                    losses == null ? FormerReports.losses(notes) : texts(losses)));
+                    isStale ? Remedy.NONE : StoredRemedy.decode(fields.get("remedy")),
+                    texts(fields.getOrDefault("losses", List.of()))));
         } catch (IllegalArgumentException e) {
             // Applications of earlier releases may use this prefix for their own keys.
             LOG.log(Level.DEBUG, "{0} is not the status of a job: {1}", JobKeys.statusKey(job), e.getMessage());

@@ -26,15 +26,6 @@ public final class RestorePause {
         this.key = JobKeys.tablesKey(job);
     }
 
-    /** Returns the cluster's history; an application's own implementation of the client may not know it. */
-    public static History history(KvClient db) {
-        try {
-            return db.admin().history();
-        } catch (UnsupportedOperationException e) {
-            return History.UNKNOWN;
-        }
-    }
-
     /**
      * @param consequence what the job does not do during the pause
      * @throws JobBlockedException if the cluster is paused
@@ -45,7 +36,7 @@ public final class RestorePause {
             // In this order, the revision is never of a later history than the answer.
             historyChanges = db.historyChanges();
             revision = StoreCalls.revision(db, key);
-            if (history(db).acceptance() == History.Acceptance.PAUSED) {
+            if (db.admin().history().acceptance() == History.Acceptance.PAUSED) {
                 throw new JobBlockedException("the cluster was restored and is paused, so " + consequence
                                 + ". Check 'kvctl restore report'; the job continues after 'kvctl restore accept'")
                         .offering(Remedy.ACCEPT_RESTORE);

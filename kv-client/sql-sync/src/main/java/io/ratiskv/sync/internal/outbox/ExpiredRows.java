@@ -11,10 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
- * Prunes a {@link RelayedTable}, oldest rows first. A row expires one period after it was last sent, and not while its
- * copy waits in the outbox table. One thread uses an instance.
+ * Prunes a {@link RelayedTable}, oldest rows first. A row expires one period after it was last sent, or when newer rows
+ * fill the {@link RetentionCap}, but not while its copy waits in the outbox table. Either way it raises the horizon.
+ * One thread uses an instance.
  */
 final class ExpiredRows {
     /** A step of the relay deletes more rows than its round can add. */
@@ -28,17 +30,25 @@ final class ExpiredRows {
     private final RelayedTable relayed;
     private final RetentionRow row;
     private final Duration period;
+    private final RetentionCap cap;
     private final Ticker rescan = new Ticker(RESCAN_INTERVAL);
 
     /** A row with an entry up to this id has not expired, and is examined again with its next entry. */
     private long examinedId;
 
-    ExpiredRows(Database database, Bookmark bookmark, RelayedTable relayed, RetentionRow row, Duration period) {
+    ExpiredRows(
+            Database database,
+            Bookmark bookmark,
+            RelayedTable relayed,
+            RetentionRow row,
+            Duration period,
+            RetentionCap cap) {
         this.database = database;
         this.bookmark = bookmark;
         this.relayed = relayed;
         this.row = row;
         this.period = period;
+        this.cap = cap;
     }
 
     /** Returns whether there may be more. */
@@ -46,14 +56,32 @@ final class ExpiredRows {
         if (rescan.isDue()) {
             examinedId = 0;
         }
+        boolean hasUncounted = countSome();
         for (int batch = 0; batch < BATCHES_MAX; batch++) {
             List<RelayedTable.Entry> examined = database.transaction(this::deleteBatch);
             examined.forEach(entry -> examinedId = entry.id());
             if (examined.size() < RelayedTable.BATCH_ROWS_MAX) {
-                return false;
+                return hasUncounted;
             }
         }
         return true;
+    }
+
+    /** Reports new entries to the cap, and returns whether there may be more. */
+    private boolean countSome() throws SQLException {
+        return database.autoCommit(session -> {
+            if (cap.restartIfReplaced(bookmark.read(session).rewinds(), relayed.latestId(session))) {
+                examinedId = 0;
+            }
+            for (int batch = 0; batch < BATCHES_MAX; batch++) {
+                List<RelayedTable.Size> sizes = relayed.sizesAfter(session, cap.countedId());
+                sizes.forEach(cap::count);
+                if (sizes.size() < RelayedTable.BATCH_ROWS_MAX) {
+                    return false;
+                }
+            }
+            return true;
+        });
     }
 
     /** Returns the entries that it has examined, in order. */
@@ -64,8 +92,9 @@ final class ExpiredRows {
             return List.of();
         }
         long limitMicros = state.nowMicros() - period.toMillis() * 1000;
+        Predicate<RelayedTable.Entry> isOld = entry -> entry.relayedMicros() < limitMicros || cap.excludes(entry);
         List<RelayedTable.Entry> old = relayed.oldestAfter(session, examinedId).stream()
-                .takeWhile(entry -> entry.relayedMicros() < limitMicros)
+                .takeWhile(isOld)
                 .toList();
         Map<RowId, List<RelayedTable.Entry>> rows = relayed.entriesOf(
                 session, old.stream().map(RelayedTable.Entry::row).toList());
@@ -73,19 +102,18 @@ final class ExpiredRows {
                 session, rows.values().stream().map(entries -> entries.get(0)).toList());
         List<RelayedTable.Entry> expired = new ArrayList<>();
         for (List<RelayedTable.Entry> entries : rows.values()) {
-            if (!waiting.contains(entries.get(0).copy())
-                    && entries.stream().allMatch(entry -> entry.relayedMicros() < limitMicros)) {
+            if (!waiting.contains(entries.get(0).copy()) && entries.stream().allMatch(isOld)) {
                 expired.addAll(entries);
             }
         }
         if (!expired.isEmpty()) {
             relayed.delete(session, expired);
-            row.raiseHorizon(
-                    session,
-                    expired.stream()
-                            .mapToLong(RelayedTable.Entry::relayedMicros)
-                            .max()
-                            .orElseThrow());
+            long horizonMicros = expired.stream()
+                    .mapToLong(RelayedTable.Entry::relayedMicros)
+                    .max()
+                    .orElseThrow();
+            row.raiseHorizon(session, horizonMicros);
+            cap.setReached(horizonMicros >= limitMicros);
         }
         return old;
     }

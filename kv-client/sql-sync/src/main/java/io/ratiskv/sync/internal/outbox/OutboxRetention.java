@@ -51,6 +51,10 @@ import org.jspecify.annotations.Nullable;
  * and the store can be restored again in the middle of it. One thread uses an instance.
  */
 final class OutboxRetention implements RowRetention {
+    /** Follows the reason why the tables cannot be used. */
+    static final String PURPOSE = ". The outbox needs this table to send messages again after a restore of the store;"
+            + " to do without that, set keep-relayed to 0";
+
     private static final System.Logger LOG = System.getLogger("io.ratiskv.sync");
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -77,7 +81,12 @@ final class OutboxRetention implements RowRetention {
     private List<RowId> attemptedRows = List.of();
 
     private OutboxRetention(
-            KvClient db, Database database, OutboxSettings outbox, Bookmark bookmark, RelayTable table) {
+            KvClient db,
+            Database database,
+            OutboxSettings outbox,
+            Bookmark bookmark,
+            RelayTable table,
+            RetentionCap cap) {
         this.db = db;
         this.database = database;
         this.job = outbox.name();
@@ -85,18 +94,27 @@ final class OutboxRetention implements RowRetention {
         this.table = table;
         this.relayed = new RelayedTable(job, table);
         this.row = new RetentionRow(job, table.name());
-        this.expired = new ExpiredRows(database, bookmark, relayed, row, outbox.retention());
+        this.expired = new ExpiredRows(database, bookmark, relayed, row, outbox.retention(), cap);
     }
 
     /** Creates the tables if necessary and allowed. */
     static RowRetention open(
-            KvClient db, OutboxSettings outbox, Bookmark bookmark, RelayTable table, CreationPolicy creation)
+            KvClient db,
+            OutboxSettings outbox,
+            Bookmark bookmark,
+            RelayTable table,
+            CreationPolicy creation,
+            RetentionCap cap)
             throws SQLException {
         Database database = new Database(outbox.pool());
-        OutboxRetention retention = new OutboxRetention(db, database, outbox, bookmark, table);
+        OutboxRetention retention = new OutboxRetention(db, database, outbox, bookmark, table, cap);
         Dialect dialect = database.autoCommit(Session::dialect);
-        OwnTables.ensure(database, retention.relayed.name(), creation, retention.relayed.createTable(dialect));
-        OwnTables.ensure(database, retention.row.table(), creation, retention.row.createTable(dialect));
+        try {
+            OwnTables.ensure(database, retention.relayed.name(), creation, retention.relayed.createTable(dialect));
+            OwnTables.ensure(database, retention.row.table(), creation, retention.row.createTable(dialect));
+        } catch (JobBlockedException e) {
+            throw e.isNameTaken() ? e : new JobBlockedException(e.getMessage() + PURPOSE, e);
+        }
         retention.requireLoaded();
         retention.row.createIfAbsent(database, bookmark);
         return retention;

@@ -34,7 +34,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,21 +51,7 @@ public final class OutboxRows implements RelaySource<OutboxRows.Row> {
     /** Stands for malformed bytes, unless the text really has this character. */
     private static final int REPLACEMENT_CHARACTER = 0xFFFD;
 
-    private static final String SIZE = "COALESCE(OCTET_LENGTH(body), 0) + COALESCE(OCTET_LENGTH(options), 0)";
-
-    private static final String UNBOUND = "it is sent again after a restore of the store, but the topic has no binding"
-            + " and would discard it; bind its queues with 'kvctl topic bind', or remove the rows with 'kvctl sync"
-            + " discard'";
-
-    private static final String UNBOUND_NEW = "the topic has no binding; bind a queue with 'kvctl topic bind', or set"
-            + " require-binding to false to let the topic discard the messages";
-
-    private static final String FALLBACK_NOTE = "the log format is below 7, so the relay checks for a binding before it"
-            + " sends; a leader of release 0.4 cannot answer that check, and discards the messages of a topic without"
-            + " a binding. Complete the upgrade of the cluster";
-
-    /** How long a relay checks bindings itself before it tests again whether the log format has been raised. */
-    private static final Duration FALLBACK = Duration.ofMinutes(1);
+    static final String SIZE = "COALESCE(OCTET_LENGTH(body), 0) + COALESCE(OCTET_LENGTH(options), 0)";
 
     /** @param payload null if it is too large to be read with the row */
     record Row(
@@ -78,23 +63,16 @@ public final class OutboxRows implements RelaySource<OutboxRows.Row> {
 
     record Payload(Bytes body, Bytes options) {}
 
-    /** What only a relay asks of the store. */
-    record Store(Predicate<String> isUnbound, Supplier<List<Op>> guards) {
-        static final Store NONE = new Store(topic -> false, List::of);
-    }
-
     private final Database database;
     private final Dialect dialect;
     private final RelayTable table;
     private final String databaseName;
     private final OutboxSettings outbox;
-    private final Store store;
+    private final Supplier<List<Op>> guards;
 
-    /** Below log format 7, the store cannot refuse a message for lack of a binding. */
-    private volatile long checksBindingsUntilNanos = System.nanoTime();
-
-    private OutboxRows(Dialect dialect, RelayTable table, String databaseName, OutboxSettings outbox, Store store) {
-        this.store = store;
+    private OutboxRows(
+            Dialect dialect, RelayTable table, String databaseName, OutboxSettings outbox, Supplier<List<Op>> guards) {
+        this.guards = guards;
         this.outbox = outbox;
         this.databaseName = databaseName;
         this.database = new Database(outbox.pool());
@@ -117,11 +95,11 @@ public final class OutboxRows implements RelaySource<OutboxRows.Row> {
                         + column + "; choose another table, or create it as 'kvctl sync ddl' shows");
             }
         }
-        return new OutboxRows(dialect, table, database.autoCommit(dialect::databaseName), outbox, Store.NONE);
+        return new OutboxRows(dialect, table, database.autoCommit(dialect::databaseName), outbox, List::of);
     }
 
-    OutboxRows relayedTo(Store target) {
-        return new OutboxRows(dialect, table, databaseName, outbox, target);
+    OutboxRows guardedBy(Supplier<List<Op>> operations) {
+        return new OutboxRows(dialect, table, databaseName, outbox, operations);
     }
 
     static String createTable(Dialect dialect, RelayTable table) {
@@ -206,9 +184,7 @@ public final class OutboxRows implements RelaySource<OutboxRows.Row> {
         Map<RowId, Origin> origins = outbox.keepsRelayed() ? origins(rows, nowMicros) : Map.of();
         PositionHeader positions = new PositionHeader(outbox.pool());
         List<Item> items = new ArrayList<>();
-        Map<String, Boolean> unbound = new HashMap<>();
         long bytes = 0;
-        boolean checksBindings = checksBindings();
         for (Queued<Row> queued : rows) {
             Row row = queued.content();
             bytes += row.size() + OVERHEAD_BYTES;
@@ -220,45 +196,13 @@ public final class OutboxRows implements RelaySource<OutboxRows.Row> {
                         + Message.BODY_BYTES_MAX + remedy(queued)));
                 break;
             }
-            boolean requiresBinding = row.isTopic() && outbox.requiresBinding();
-            if ((awaitsBinding(queued) || (requiresBinding && checksBindings))
-                    && unbound.computeIfAbsent(row.destination().utf8(), store.isUnbound()::test)) {
-                items.add(new Item(List.of(), 0, awaitsBinding(queued) ? UNBOUND : UNBOUND_NEW, true));
-                break;
-            }
             Payload payload = row.payload() != null ? row.payload() : fetch(queued.id());
             if (payload == null) {
                 break;
             }
-            boolean storeChecks = requiresBinding && !checksBindings;
-            items.add(item(queued, payload, nowMicros, origins.get(queued.id()), positions, storeChecks));
+            items.add(item(queued, payload, nowMicros, origins.get(queued.id()), positions));
         }
         return new Batch(items, List.of());
-    }
-
-    /** A restored store can lack the bindings that the first sending had. */
-    private static boolean awaitsBinding(Queued<Row> queued) {
-        return queued.content().isTopic() && queued.id().isCopy();
-    }
-
-    private boolean checksBindings() {
-        return System.nanoTime() - checksBindingsUntilNanos < 0;
-    }
-
-    /** Returns the notes for the job's status. Thread: any. */
-    List<String> notes() {
-        return checksBindings() ? List.of(FALLBACK_NOTE) : List.of();
-    }
-
-    @Override
-    public boolean fallBack(List<Queued<Row>> rows) {
-        boolean isCause = outbox.requiresBinding()
-                && !checksBindings()
-                && rows.stream().anyMatch(row -> row.content().isTopic());
-        if (isCause) {
-            checksBindingsUntilNanos = System.nanoTime() + FALLBACK.toNanos();
-        }
-        return isCause;
     }
 
     @Override
@@ -268,7 +212,7 @@ public final class OutboxRows implements RelaySource<OutboxRows.Row> {
 
     @Override
     public List<Op> guards() {
-        return store.guards().get();
+        return guards.get();
     }
 
     /** A row's id and creation time identify it even if a restored or new database assigns the id again. */
@@ -295,12 +239,7 @@ public final class OutboxRows implements RelaySource<OutboxRows.Row> {
     }
 
     private static Item item(
-            Queued<Row> queued,
-            Payload payload,
-            long nowMicros,
-            @Nullable Origin origin,
-            PositionHeader positions,
-            boolean requiresBinding)
+            Queued<Row> queued, Payload payload, long nowMicros, @Nullable Origin origin, PositionHeader positions)
             throws SQLException {
         Row row = queued.content();
         try {
@@ -319,7 +258,7 @@ public final class OutboxRows implements RelaySource<OutboxRows.Row> {
                 message = positions.resolve(message);
             }
             Message sent = origin == null ? message : origin.attachTo(message);
-            return new Item(List.of(requiresBinding ? sent.requireBinding() : sent), row.size() + OVERHEAD_BYTES, "");
+            return new Item(List.of(row.isTopic() ? sent.requireBinding() : sent), row.size() + OVERHEAD_BYTES, "");
         } catch (IllegalArgumentException | InvalidRequestException e) {
             return Item.defective(e.getMessage() + remedy(queued));
         }

@@ -4,7 +4,6 @@ import io.ratiskv.client.CompactedException;
 import io.ratiskv.client.FutureRevisionException;
 import io.ratiskv.client.Kv;
 import io.ratiskv.client.KvClient;
-import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.Txn;
@@ -37,14 +36,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Relays the rows of an outbox. */
 public final class OutboxWorker implements Worker {
     private final KvClient db;
-    private final OutboxSettings defined;
+    private final OutboxSettings outbox;
+    private final RetentionCap cap;
     private final RestorePause restorePause;
     private final Database database;
     private final LongSupplier nanoTime;
@@ -55,22 +54,22 @@ public final class OutboxWorker implements Worker {
     private @Nullable RowRelay<OutboxRows.Row> relay;
     private RowRetention retention = RowRetention.NONE;
 
-    /** The {@link #defined} settings, but without an optional retention that is not possible. */
-    private volatile OutboxSettings outbox;
-
     private volatile Optional<String> lossOfKeptRows = Optional.empty();
     private volatile List<String> storeNotes = List.of();
     private volatile List<String> storeLosses = List.of();
-    private volatile Supplier<List<String>> relayNotes = List::of;
 
     public OutboxWorker(KvClient db, OutboxSettings outbox) {
         this(db, outbox, System::nanoTime);
     }
 
     public OutboxWorker(KvClient db, OutboxSettings outbox, LongSupplier nanoTime) {
+        this(db, outbox, nanoTime, RetentionCap.of(outbox.retention()));
+    }
+
+    public OutboxWorker(KvClient db, OutboxSettings outbox, LongSupplier nanoTime, RetentionCap cap) {
         this.db = db;
         this.nanoTime = nanoTime;
-        this.defined = outbox;
+        this.cap = cap;
         this.outbox = outbox;
         this.restorePause = new RestorePause(db, outbox.name());
         this.database = new Database(outbox.pool());
@@ -82,12 +81,7 @@ public final class OutboxWorker implements Worker {
         if (reconciliation.isDue()) {
             current.reconcile();
             retention.catchUp();
-            boolean hasKept = outbox.keepsRelayed();
             inspect();
-            if (outbox.keepsRelayed() != hasKept) {
-                close();
-                return Pause.NONE;
-            }
         }
         // After the reconciliation, so that an operator sees a loss before accepting the restore.
         restorePause.requireRunning("the outbox sends nothing");
@@ -117,16 +111,14 @@ public final class OutboxWorker implements Worker {
     private RowRelay<OutboxRows.Row> open() throws SQLException {
         CreationPolicy creation = creation(db, outbox);
         inspect();
-        OutboxRows rows = OutboxRows.open(database, outbox, creation)
-                .relayedTo(new OutboxRows.Store(this::isUnbound, () -> List.of(restorePause.fence())));
-        relayNotes = rows::notes;
+        OutboxRows rows = OutboxRows.open(database, outbox, creation).guardedBy(() -> List.of(restorePause.fence()));
         Bookmark bookmark = bookmark(rows, creation);
         if (!creation.isKnown()) {
             // There is no receipt until the first message.
             StoreCalls.commit(db, Txn.of(Put.of(JobKeys.tablesKey(outbox.name()), "")));
         }
         retention = outbox.keepsRelayed()
-                ? OutboxRetention.open(db, outbox, bookmark, rows.table(), OutboxRetention.creation(db, outbox))
+                ? OutboxRetention.open(db, outbox, bookmark, rows.table(), OutboxRetention.creation(db, outbox), cap)
                 : new UnkeptRows(db, database, outbox.name(), bookmark);
         relay = new RowRelay<>(
                 new RowRelay.Parts(database, bookmark, rows.table(), chain(rows, bookmark), ""),
@@ -139,36 +131,16 @@ public final class OutboxWorker implements Worker {
         return relay;
     }
 
-    private boolean isUnbound(String topic) {
-        try {
-            return db.queues().isUnbound(topic);
-        } catch (PermissionDeniedException e) {
-            // The message is rejected for the same reason, and is then held with its remedy.
-            return false;
-        }
-    }
-
-    /** Determines whether an optional retention is possible, and reads the notes that depend on the store. */
-    public void inspect() throws SQLException {
-        String job = defined.name();
-        boolean hasKept = hasKept(db, job);
-        SetupChecks obstacles = new SetupChecks(db, database);
-        if (defined.isRetentionOptional() && !hasKept) {
-            checkRetention(obstacles, database.autoCommit(defined.table()::resolve));
-        }
-        List<String> notes = new ArrayList<>();
-        if (!obstacles.problems().isEmpty()) {
-            notes.add("the outbox keeps no relayed rows, so a restore of the store can lose messages: "
-                    + obstacles.problems().get(0) + "; or, to keep none, set keep-relayed to 0");
-        } else if (hasKept && !defined.keepsRelayed()) {
-            notes.add("the outbox has kept its relayed rows, but this relay has no keep-relayed, so a restore"
-                    + " of the store can lose messages. Set it for every relay; or, to keep no rows, drop the table"
-                    + " kv_relayed_" + job + ", delete the job's row in kv_retention and the key "
-                    + JobKeys.lineageKey(job));
-        }
+    /** Reads the notes that depend on the store. */
+    public void inspect() {
+        String job = outbox.name();
         storeLosses = MessageLoss.addTo(List.of(), db, job);
-        storeNotes = List.copyOf(notes);
-        outbox = obstacles.problems().isEmpty() ? defined : defined.withoutRetention();
+        storeNotes = outbox.keepsRelayed() || !hasKept(db, job)
+                ? List.of()
+                : List.of("the outbox has kept its relayed rows, but this relay's keep-relayed is 0, so a restore of"
+                        + " the store can lose messages. Give every relay the same period; or, to keep no rows, drop"
+                        + " the table kv_relayed_" + job + ", delete the job's row in kv_retention and the key "
+                        + JobKeys.lineageKey(job));
     }
 
     public static boolean hasKept(Kv db, String job) {
@@ -206,7 +178,7 @@ public final class OutboxWorker implements Worker {
                         lossOfKeptRows.stream().toList(),
                         storeNotes,
                         storeLosses,
-                        relayNotes.get(),
+                        cap.notes(),
                         memory.floor().notes())
                 .flatMap(List::stream)
                 .toList();
@@ -255,13 +227,11 @@ public final class OutboxWorker implements Worker {
         TableName table = database.autoCommit(outbox.table()::resolve);
         checks.ownTable(table, outbox.createsTables(), "created_us", RelayTable.PRIVILEGES);
         BookmarkCheck.run(checks, outbox.name(), table, outbox.createsTables());
-        if (checks.problems().isEmpty()) {
-            inspect();
-        }
         if (outbox.keepsRelayed()) {
             checkRetention(checks, table);
         }
         if (checks.problems().isEmpty()) {
+            inspect();
             Bookmark.requireIfKnown(database, outbox.name(), table, creation(db, outbox));
             if (outbox.keepsRelayed()) {
                 lossOfKeptRows = database.transaction(retentionRow(table)::loss);
@@ -272,17 +242,19 @@ public final class OutboxWorker implements Worker {
 
     private void checkRetention(SetupChecks checks, TableName table) throws SQLException {
         TableName relayed = new RelayedTable(outbox.name(), new RelayTable(table)).name();
-        checks.ownTable(relayed, outbox.createsTables(), "row_id", RelayedTable.PRIVILEGES);
-        checks.ownTable(retentionRow(table).table(), outbox.createsTables(), "revision", RetentionRow.PRIVILEGES);
+        SetupChecks own = new SetupChecks(db, database);
+        own.ownTable(relayed, outbox.createsTables(), "row_id", RelayedTable.PRIVILEGES);
+        own.ownTable(retentionRow(table).table(), outbox.createsTables(), "revision", RetentionRow.PRIVILEGES);
+        own.problems().forEach(problem -> checks.add(problem + OutboxRetention.PURPOSE));
     }
 
     public long resume(boolean discards) throws SQLException {
-        inspect();
         CreationPolicy creation = discards ? creation(db, outbox) : CreationPolicy.of(outbox.createsTables());
         OutboxRows rows = OutboxRows.open(database, outbox, creation);
         Bookmark bookmark = bookmark(rows, creation);
         retention = outbox.keepsRelayed()
-                ? OutboxRetention.open(db, outbox, bookmark, rows.table(), CreationPolicy.of(outbox.createsTables()))
+                ? OutboxRetention.open(
+                        db, outbox, bookmark, rows.table(), CreationPolicy.of(outbox.createsTables()), cap)
                 : new UnkeptRows(db, database, outbox.name(), bookmark);
         long discarded = chain(rows, bookmark).resume(false, discards);
         if (discards) {
@@ -296,7 +268,6 @@ public final class OutboxWorker implements Worker {
 
     /** Returns whether the row existed. */
     public boolean discard(long id) throws SQLException {
-        inspect();
         RelayTable table =
                 OutboxRows.open(database, outbox, creation(db, outbox)).table();
         return database.transaction(session -> {

@@ -43,6 +43,9 @@ final class RelayedTable {
         }
     }
 
+    /** @param bytes of the body and the options; 0 unless this is the first entry of its row */
+    record Size(long id, long bytes) {}
+
     private final RelayTable outbox;
     private final TableName name;
 
@@ -180,6 +183,19 @@ final class RelayedTable {
     /** Returns a batch of the oldest entries after this id. */
     List<Entry> oldestAfter(Session session, long id) throws SQLException {
         return entries(session, "WHERE id > " + id + " ORDER BY id LIMIT " + session.rows(BATCH_ROWS_MAX));
+    }
+
+    /** Returns the sizes of a batch of the oldest entries after this id. */
+    List<Size> sizesAfter(Session session, long id) throws SQLException {
+        return session.list(
+                "SELECT id, " + OutboxRows.SIZE + " FROM " + session.name(name) + " WHERE id > " + id
+                        + " ORDER BY id LIMIT " + session.rows(BATCH_ROWS_MAX),
+                row -> new Size(row.getLong(1), row.getLong(2)));
+    }
+
+    /** Returns the id of the latest entry; 0 if there is none. */
+    long latestId(Session session) throws SQLException {
+        return session.number("SELECT id FROM " + session.name(name) + " ORDER BY id DESC LIMIT 1");
     }
 
     /** Returns the time of the latest entry; 0 if there is none. */

@@ -24,13 +24,8 @@ public interface RelaySource<R> {
      * The operations for one row. Any prefix of a batch's items must be valid on its own.
      *
      * @param defect why the row cannot be relayed; empty if it can
-     * @param isDestinationAtFault whether the defect also applies to the later rows for the same destination
      */
-    record Item(List<Op> operations, long bytes, String defect, boolean isDestinationAtFault) {
-        public Item(List<Op> operations, long bytes, String defect) {
-            this(operations, bytes, defect, false);
-        }
-
+    record Item(List<Op> operations, long bytes, String defect) {
         public static Item defective(String defect) {
             return new Item(List.of(), 0, defect);
         }
@@ -79,15 +74,6 @@ public interface RelaySource<R> {
      * then depend only on its rows.
      */
     default boolean loadsAhead() {
-        return false;
-    }
-
-    /**
-     * Notes that the store's log format lacks something that one of these rows may have used.
-     *
-     * @return whether the next batch will do without it
-     */
-    default boolean fallBack(List<Queued<R>> rows) {
         return false;
     }
 }

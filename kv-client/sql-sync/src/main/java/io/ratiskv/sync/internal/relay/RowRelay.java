@@ -20,7 +20,6 @@ import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -289,7 +288,7 @@ public final class RowRelay<R> {
         }
         RelaySource.Item first = batch.items().get(0);
         if (!first.defect().isEmpty()) {
-            return hold(lane, rows.get(0), null, first.defect(), first.isDestinationAtFault());
+            return hold(lane, rows.get(0), null, first.defect());
         }
         int size = sendable(batch.items());
         boolean isFull = rows.size() >= rowsMax;
@@ -389,14 +388,11 @@ public final class RowRelay<R> {
                     | InvalidRequestException
                     | QuotaExceededException
                     | ProtocolMismatchException e) {
-                if (e instanceof ProtocolMismatchException && source.fallBack(rows.subList(0, size))) {
-                    return Outcome.CONTENDED;
-                }
                 if (size > 1) {
                     // Nothing was applied, so the bookmark is still valid. Halving finds the rejected row.
                     size /= 2;
                 } else if (!(e instanceof DuplicateMessageException)) {
-                    return hold(lane, rows.get(0), e, Remedies.explain(e), false);
+                    return hold(lane, rows.get(0), e, Remedies.explain(e));
                 } else if (deduplicates && rows.get(0).id().isCopy()) {
                     // The store has accepted this row before. Its id collides only because the rows now arrive
                     // together.
@@ -520,14 +516,10 @@ public final class RowRelay<R> {
     }
 
     private Outcome hold(
-            Holds.@Nullable Lane current,
-            RelaySource.Queued<R> row,
-            @Nullable KvException rejection,
-            String cause,
-            boolean holdsDestination) {
+            Holds.@Nullable Lane current, RelaySource.Queued<R> row, @Nullable KvException rejection, String cause) {
         String reason = source.describe(row) + " cannot be relayed: " + cause;
         Holds.Lane lane = source.laneOf(row, rejection).orElseThrow(() -> new JobBlockedException(reason));
-        holds.reject(current, holdsDestination ? Objects.requireNonNullElse(lane.parent(), lane) : lane, reason);
+        holds.reject(current, lane, reason);
         return current == null ? Outcome.MORE : Outcome.IDLE;
     }
 

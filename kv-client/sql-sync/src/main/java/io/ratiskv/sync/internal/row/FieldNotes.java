@@ -14,14 +14,9 @@ public final class FieldNotes {
 
     private static final int NAME_CHARACTERS_MAX = 100;
 
-    /** All but the first two are errors for a strict follower. */
     public enum Topic {
         IGNORED("ignored fields: "),
-        FOREIGN("columns with values that no field has written, which a change of the key resets: "),
-        UNFILLED("listed columns that a value has had no field for: "),
-        DECODED("columns whose fields are decoded as Base64 although they are not listed in base64: "),
-        PARSED("numeric columns that have not kept the notation of a text: "),
-        ROUNDED("columns that have rounded a number: ");
+        ROUNDED("columns with rounded numbers, which block the next load or repair until their type is wider: ");
 
         private final String introduction;
 

@@ -1,9 +1,8 @@
 package io.ratiskv.sync.internal.set;
 
-import io.ratiskv.sync.JobStatus;
 import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.sql.Json;
-import io.ratiskv.sync.internal.state.FormerReports;
+import io.ratiskv.sync.internal.state.StoredRemedy;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -85,12 +84,11 @@ public record Omission(String table, List<String> columns, Cause cause, String r
             return gone(set, table);
         }
         Map<String, Object> fields = Json.object(json);
-        String reason = Json.string(fields.get("reason"));
         return new Omission(
                 Json.string(fields.get("table")),
                 Json.array(fields.get("columns")).stream().map(Json::string).toList(),
                 Cause.valueOf(Json.string(fields.get("cause"))),
-                reason,
-                FormerReports.remedy(fields.get("remedy"), JobStatus.State.BLOCKED, reason));
+                Json.string(fields.get("reason")),
+                StoredRemedy.decode(fields.get("remedy")));
     }
 }

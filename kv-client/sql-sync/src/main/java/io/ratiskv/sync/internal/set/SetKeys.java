@@ -16,7 +16,7 @@ public record SetKeys(String prefix) {
         return Bytes.of(prefix + "%state");
     }
 
-    /** The key of the other markers. Followers of release 0.4, which know no {@link Omission}, do not read it. */
+    /** The key of the markers that have an {@link Omission}. */
     public Bytes partialMarker() {
         return Bytes.of(prefix + "%state-partial");
     }
@@ -25,10 +25,7 @@ public record SetKeys(String prefix) {
         return key.equals(marker()) || key.equals(partialMarker());
     }
 
-    /**
-     * Has the cause while the capture is blocked. If it commits with a partial marker, it is meant only for followers of
-     * release 0.4.
-     */
+    /** Has the cause while the capture is blocked. */
     public Bytes problem() {
         return Bytes.of(prefix + "%problem");
     }

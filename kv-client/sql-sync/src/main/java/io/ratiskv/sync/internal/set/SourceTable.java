@@ -108,8 +108,7 @@ public record SourceTable(
     public Bytes encode() {
         Map<String, Object> fields = definition();
         if (!lost.isEmpty()) {
-            // A described column that the table lacks blocks a capture of release 0.4, which would otherwise vouch for
-            // it.
+            // The stored form lists a lost column among the columns too.
             fields.put("lost", lost);
             fields.put(
                     "columns",

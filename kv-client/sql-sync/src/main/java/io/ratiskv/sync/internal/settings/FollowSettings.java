@@ -1,7 +1,6 @@
 package io.ratiskv.sync.internal.settings;
 
 import java.util.List;
-import java.util.Optional;
 import javax.sql.DataSource;
 
 /**
@@ -12,7 +11,6 @@ import javax.sql.DataSource;
  * @param columns empty for all columns
  * @param key the order of the primary key's columns in the keys; empty for their order in the table
  * @param ignored names fields, whereas the other lists name columns
- * @param strict empty if the job does not say
  */
 public record FollowSettings(
         String name,
@@ -25,7 +23,6 @@ public record FollowSettings(
         List<String> optional,
         List<String> ignored,
         List<String> base64,
-        Optional<Boolean> strict,
         boolean comparesContinuously,
         boolean createsTables)
         implements JobSettings {}

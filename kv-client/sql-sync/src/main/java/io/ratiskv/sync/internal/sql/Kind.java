@@ -119,8 +119,8 @@ public enum Kind {
     }
 
     /**
-     * Returns what release 0.3 stored for a value that {@link #fromJson} rejects: the nearest double for a fraction, and
-     * Base64 without its surplus bits. Empty for all other values.
+     * Returns what followers up to release 0.8 may have stored for a value that {@link #fromJson} rejects: the nearest
+     * double for a fraction, and Base64 without its surplus bits. Empty for all other values.
      */
     public Optional<Object> approximation(Object json) {
         if (this == BINARY && json instanceof String text) {

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 /**
  * Defines and recognizes the triggers of a capture on MySQL and MariaDB. They name the change table without its
  * database, so those of a copy write into the copy. Their names contain a digest of the primary key, so the triggers
- * for a new key can be created before the old ones are dropped. Release 0.3 accepts any triggers with these names.
+ * for a new key can be created before the old ones are dropped.
  */
 record MysqlTriggers(MysqlDialect sql, String job, TableInfo source, TableName changes) {
     private static final int SIGNATURE_DIGITS = 8;
@@ -40,7 +40,7 @@ record MysqlTriggers(MysqlDialect sql, String job, TableInfo source, TableName c
     }
 
     private record Trigger(String name, boolean isOnTable, String created, Event event, Effect effect) {
-        /** Release 0.3 must derive the same stamp, or each would request a repair for the other's. */
+        /** Bookmarks store a digest of the stamp, so another formula would cause a repair. */
         String stamp() {
             return "Found[name=" + name + ", isOnTable=true, created=" + created + "]";
         }

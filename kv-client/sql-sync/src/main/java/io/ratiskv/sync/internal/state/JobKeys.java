@@ -45,9 +45,9 @@ public final class JobKeys {
         return ROOT + job + "/schema";
     }
 
-    /** Only release 0.4 creates this key. */
-    public static String strictKey(String job) {
-        return ROOT + job + "/strict";
+    /** The key of the columns that the values of a follower's prefix have had a field for. */
+    public static String filledKey(String job) {
+        return ROOT + job + "/filled-columns";
     }
 
     public static String incarnationsKey(String job) {

@@ -19,9 +19,6 @@ import java.util.stream.Stream;
  */
 public record MessageLoss(long afterMicros, long untilMicros) {
 
-    /** Starts each note about a loss. Releases up to 0.5 need it in newer reports too. */
-    public static final String NOTE_PREFIX = "messages may be lost: ";
-
     private static final System.Logger LOG = System.getLogger("io.ratiskv.sync");
 
     /** Returns the loss of an outbox that keeps no rows, unless an operator has accepted it. */
@@ -54,7 +51,7 @@ public record MessageLoss(long afterMicros, long untilMicros) {
     public String describe(String job, String cause) {
         Instant after = Instant.ofEpochMilli(afterMicros / 1000).truncatedTo(ChronoUnit.SECONDS);
         Instant until = Instant.ofEpochSecond(untilMicros / 1_000_000 + 1);
-        return NOTE_PREFIX + cause + ", so those relayed "
+        return "messages may be lost: " + cause + ", so those relayed "
                 + (afterMicros == 0 ? "before " : "between " + after + " and ") + until
                 + " cannot be sent again. Recreate them from the service's data; 'kvctl sync resume FILE " + job
                 + " --discard' then removes this note";

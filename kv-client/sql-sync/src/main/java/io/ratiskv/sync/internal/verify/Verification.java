@@ -130,7 +130,8 @@ public final class Verification {
                 inFlight,
                 different,
                 examples,
-                obstacle.isEmpty() ? Optional.empty() : Optional.of(obstacle));
+                obstacle.isEmpty() ? Optional.empty() : Optional.of(obstacle),
+                List.of());
     }
 
     /** Classifies as many leading suspects as fit into memory, and returns their number. */

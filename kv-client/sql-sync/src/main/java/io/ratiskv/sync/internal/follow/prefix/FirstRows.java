@@ -13,16 +13,12 @@ import io.ratiskv.sync.internal.job.SetupChecks;
 import io.ratiskv.sync.internal.row.KeyedTable;
 import io.ratiskv.sync.internal.settings.CaptureSettings;
 import io.ratiskv.sync.internal.settings.JobSettings;
-import io.ratiskv.sync.internal.sql.Column;
 import io.ratiskv.sync.internal.sql.Database;
 import io.ratiskv.sync.internal.sql.Dialect;
-import io.ratiskv.sync.internal.sql.TableName;
 import java.sql.SQLException;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** The source of a prefix and its first values, with which a check predicts whether a follower can write them. */
 record FirstRows(SourceLookup.Source source, Map<Bytes, Bytes> values) {
@@ -93,32 +89,6 @@ record FirstRows(SourceLookup.Source source, Map<Bytes, Bytes> values) {
             }
             if (rehearses) {
                 target.rehearseTogether(database, values);
-            } else if (mapping.rules().isStrict()) {
-                noteResetColumns(database, mapping, checks);
-            }
-        }
-    }
-
-    /**
-     * Unless its columns are listed, only a strict follower counts a value in a column without a field as a difference.
-     */
-    private void noteResetColumns(Database database, FieldMapping mapping, SetupChecks checks) throws SQLException {
-        Set<Column> filled = new HashSet<>(mapping.sources().keySet());
-        values.values().forEach(value -> filled.addAll(mapping.read(value).keySet()));
-        if (filled.isEmpty() || !mapping.rules().settings().columns().isEmpty()) {
-            return;
-        }
-        TableName table = mapping.table().name();
-        for (Column column : mapping.columns()) {
-            if (!filled.contains(column)
-                    && !mapping.key().contains(column)
-                    && !column.hasDefault()
-                    && database.autoCommit(session -> session.any("SELECT 1 FROM " + session.name(table) + " WHERE "
-                            + session.dialect().quote(column.name()) + " IS NOT NULL LIMIT 1"))) {
-                checks.note("column " + column.name() + " of table " + table + " has values, but "
-                        + (source.schema().isPresent() ? "the capture has" : "the first keys have")
-                        + " no field for it. The job is strict, so its next load or repair resets the column; if the"
-                        + " application writes it, list the other columns in the job's setting columns");
             }
         }
     }

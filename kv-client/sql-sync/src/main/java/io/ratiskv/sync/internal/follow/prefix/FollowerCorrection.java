@@ -47,7 +47,7 @@ record FollowerCorrection(
                 break;
             }
             try {
-                List<Bytes> wrong = List.copyOf(FollowerVerification.ofOwnColumns(db, database, target)
+                List<Bytes> wrong = List.copyOf(FollowerVerification.continuous(db, database, target)
                         .mismatches(snapshot.rows().keys(), snapshot.rows().rows(), revision)
                         .keySet());
                 found += wrong.size();

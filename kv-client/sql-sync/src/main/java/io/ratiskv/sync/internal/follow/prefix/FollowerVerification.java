@@ -14,7 +14,6 @@ import io.ratiskv.sync.internal.state.StoreCalls;
 import io.ratiskv.sync.internal.verify.TableComparison;
 import io.ratiskv.sync.internal.verify.Verification;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -30,14 +29,9 @@ public final class FollowerVerification {
                 db, database, target.rows(), target.info().key(), (key, row, value) -> target.difference(row, value));
     }
 
-    /** For the continuous comparison, which nobody has asked to reset an application's columns. */
-    static TableComparison ofOwnColumns(KvClient db, Database database, TargetTable target) {
+    static TableComparison continuous(KvClient db, Database database, TargetTable target) {
         return new TableComparison(
-                db,
-                database,
-                target.rows(),
-                target.info().key(),
-                (key, row, value) -> target.differenceInOwnColumns(row, value));
+                db, database, target.rows(), target.info().key(), (key, row, value) -> target.damage(row, value));
     }
 
     static Differences run(KvClient db, Database database, String job, TargetTable target, LongConsumer progress)
@@ -46,18 +40,14 @@ public final class FollowerVerification {
                         Bookmark.findIfCreated(session, job, target.info().name()))
                 .orElseThrow(() -> new JobBlockedException("follower " + job + " has never run; start it first"));
         TableComparison comparison = comparison(db, database, target);
-        Optional<String> doubt = unwritten(db, target);
-        boolean isStrict = target.mapping().rules().isStrict();
+        String doubt = unwritten(db, target).orElse("");
         Differences found = new Verification(
                         comparison,
                         job,
                         bookmark::read,
                         (session, state) -> backlog(comparison, state, target.definition()))
-                .run(isStrict ? doubt.orElse("") : "", progress);
-        List<String> notes = new ArrayList<>(target.mapping().rules().notes().sentences());
-        if (!isStrict) {
-            doubt.ifPresent(notes::add);
-        }
+                .run(doubt, progress);
+        List<String> notes = target.mapping().rules().notes().sentences();
         return new Differences(
                 found.equal(), found.inFlight(), found.different(), found.examples(), found.incomplete(), notes);
     }

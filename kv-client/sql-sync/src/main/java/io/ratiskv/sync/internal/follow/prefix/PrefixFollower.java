@@ -11,7 +11,6 @@ import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.capture.SourceLookup;
 import io.ratiskv.sync.internal.follow.FieldMapping;
-import io.ratiskv.sync.internal.follow.Strictness;
 import io.ratiskv.sync.internal.job.JobMonitor;
 import io.ratiskv.sync.internal.job.QuietPeriod;
 import io.ratiskv.sync.internal.job.RestorePause;
@@ -66,11 +65,11 @@ public final class PrefixFollower implements VerifiableWorker {
     private final Ticker bookmarkMove = new Ticker(BOOKMARK_INTERVAL);
     private final FieldNotes fieldNotes = new FieldNotes();
     private final SourceLookup sources;
+    private final FilledColumns filled;
     private final TableContinuity continuity;
     private final ContinuousComparison comparison;
     private final RestorePause restorePause;
     private @Nullable Open open;
-    private Strictness inspected = Strictness.LENIENT;
 
     /** Whether the source was looked up after the prefix had keys. A capture publishes its schema before its first. */
     private boolean isSourceSettled;
@@ -97,6 +96,7 @@ public final class PrefixFollower implements VerifiableWorker {
         this.follow = follow;
         this.database = new Database(follow.pool());
         this.sources = new SourceLookup(db, follow.prefix());
+        this.filled = new FilledColumns(db, follow);
         this.continuity = new TableContinuity(db, database, follow.name(), new QuietPeriod(quietPeriod, nanoTime));
         this.comparison = new ContinuousComparison(db, follow.name(), nanoTime);
         this.restorePause = new RestorePause(db, follow.name());
@@ -146,7 +146,6 @@ public final class PrefixFollower implements VerifiableWorker {
      * @return empty while a restore may still be loading the table
      */
     private Optional<Open> inspect() throws SQLException {
-        inspected = Strictness.of(db, follow).replacing(inspected, follow.name());
         Open opened = openOwn();
         TableContinuity.Verdict verdict = continuity.examine(opened.target(), opened.bookmark());
         if (verdict == TableContinuity.Verdict.CHANGING) {
@@ -186,6 +185,8 @@ public final class PrefixFollower implements VerifiableWorker {
         }
         StoreCalls.requireUnusedName(db, follow.name());
         requireOwnRows(target, Optional.of(bookmark));
+        filled.load(database, target);
+        filled.save(target);
         if (!creation.isKnown()) {
             StoreCalls.putIfAbsent(db, JobKeys.followerKey(follow.name()), bookmark.identity());
         }
@@ -248,12 +249,12 @@ public final class PrefixFollower implements VerifiableWorker {
     }
 
     private TargetTable target() throws SQLException {
-        return target(sources.find(), Strictness.of(db, follow));
+        return target(sources.find());
     }
 
-    private TargetTable target(SourceLookup.Source source, Strictness strictness) throws SQLException {
-        FieldMapping.Rules rules = new FieldMapping.Rules(follow, strictness, source.schema(), fieldNotes);
-        return database.transaction(session -> TargetTable.read(session, rules, source));
+    private TargetTable target(SourceLookup.Source source) throws SQLException {
+        FieldMapping.Rules rules = new FieldMapping.Rules(follow, source.schema(), fieldNotes);
+        return database.transaction(session -> TargetTable.read(session, rules, source, filled));
     }
 
     /** Call this after values were received, or a load's revision was chosen, and before the values are written. */
@@ -299,14 +300,14 @@ public final class PrefixFollower implements VerifiableWorker {
         }
         if (isDrained && follow.comparesContinuously()) {
             comparison.step(
-                    FollowerVerification.ofOwnColumns(db, database, current.target()),
+                    FollowerVerification.continuous(db, database, current.target()),
                     new FollowerCorrection(db, database, current.target(), current.bookmark(), continuity));
         }
     }
 
     /**
      * Returns false if the table has been replaced, or the bookmark is no longer where these changes start: a load has
-     * begun, or the database is older.
+     * begun, the database is older, or another process may have filled a column that this one does not know of.
      */
     private boolean apply(Open current, PendingChanges batch) throws SQLException {
         TargetTable target = current.target();
@@ -321,12 +322,13 @@ public final class PrefixFollower implements VerifiableWorker {
             isValid.set(state.revision() >= batch.applied()
                     && state.definition().equals(target.definition())
                     && (state.revision() >= batch.received()
-                            || continuity.isIntact(
-                                    session,
-                                    target,
-                                    state,
-                                    batch.applied(),
-                                    batch.changes().keySet())));
+                            || ((state.revision() == batch.applied() || filled.isComplete(target))
+                                    && continuity.isIntact(
+                                            session,
+                                            target,
+                                            state,
+                                            batch.applied(),
+                                            batch.changes().keySet()))));
             // If another process has applied some of the revisions, their latest values still give the right result.
             return isValid.get()
                     && state.revision() < batch.received()
@@ -368,6 +370,8 @@ public final class PrefixFollower implements VerifiableWorker {
     /** Returns the number of rows and keys compared so far. */
     private long loadChunk(Open current, Bookmark.State state) throws SQLException {
         if (load == null || !load.canContinue(state)) {
+            // The load compares the columns that other processes have filled too.
+            filled.save(current.target());
             load = new FollowerLoad(db, database, current.target(), continuity, -state.revision());
         }
         try {
@@ -403,7 +407,9 @@ public final class PrefixFollower implements VerifiableWorker {
 
     @Override
     public Differences verify(LongConsumer progress) throws SQLException {
-        return FollowerVerification.run(db, database, follow.name(), target(), progress);
+        TargetTable target = target();
+        filled.load(database, target);
+        return FollowerVerification.run(db, database, follow.name(), target, progress);
     }
 
     @Override
@@ -420,6 +426,8 @@ public final class PrefixFollower implements VerifiableWorker {
         Bookmark bookmark =
                 Bookmark.open(database, follow.name(), target.info().name(), CreationPolicy.of(follow.createsTables()));
         StoreCalls.requireUnusedName(db, follow.name());
+        filled.load(database, target);
+        filled.save(target);
         StoreCalls.commit(db, Txn.of(Put.of(JobKeys.followerKey(follow.name()), bookmark.identity())));
         return new Open(target, bookmark);
     }
@@ -469,11 +477,9 @@ public final class PrefixFollower implements VerifiableWorker {
         FirstRows first = checks.problems().isEmpty()
                 ? FirstRows.read(db, follow.prefix(), checks)
                 : new FirstRows(new SourceLookup.Source(SourceLookup.Writer.UNKNOWN, Optional.empty()), Map.of());
-        Strictness strictness =
-                checks.problems().isEmpty() ? Strictness.of(db, follow) : Strictness.withoutStore(follow);
         TableName table = database.autoCommit(follow.table()::resolve);
         BookmarkCheck.run(checks, follow.name(), table, follow.createsTables());
-        TargetTable target = target(first.source(), strictness);
+        TargetTable target = target(first.source());
         List<String> columns =
                 target.rows().values().columns().stream().map(Column::name).toList();
         checks.privileges(table, columns, "SELECT", "INSERT", "UPDATE", "DELETE");
@@ -482,6 +488,7 @@ public final class PrefixFollower implements VerifiableWorker {
             StoreCalls.requireUnusedName(db, follow.name());
             requireOwnRows(
                     target, database.transaction(session -> Bookmark.findIfCreated(session, follow.name(), table)));
+            filled.load(database, target);
             FollowerVerification.unwritten(db, target).ifPresent(checks::note);
             if (first.source().writer() == SourceLookup.Writer.UNKNOWN) {
                 checks.note("the table cannot be compared with the schema of a capture; grant the store's user read on"

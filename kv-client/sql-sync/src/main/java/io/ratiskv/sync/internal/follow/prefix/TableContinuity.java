@@ -259,8 +259,7 @@ final class TableContinuity {
             return target.rows().existing(session, key).isEmpty();
         }
         KeyedTable.Row row = target.rows().read(session, key).rows().get(known.key());
-        return row == null
-                || target.differenceInOwnColumns(row, known.value().get()).isPresent();
+        return row == null || target.damage(row, known.value().get()).isPresent();
     }
 
     /** Records that the table has all these changes, which lead from one revision to the other. */

@@ -31,9 +31,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the keys of a prefix to a follower's table, and verifies that the table holds exactly what was written. */
-public record TargetTable(TableInfo info, KeyedTable rows, FieldMapping mapping, SourceLookup.Source source) {
+public record TargetTable(
+        TableInfo info, KeyedTable rows, FieldMapping mapping, SourceLookup.Source source, FilledColumns filled) {
     private static final int PREFIX_DIGITS = 16;
     private static final int COLUMNS_DIGITS = 32;
 
@@ -48,7 +52,8 @@ public record TargetTable(TableInfo info, KeyedTable rows, FieldMapping mapping,
     }
 
     /** @throws JobBlockedException with all reasons why the table cannot follow a prefix */
-    public static TargetTable read(Session session, FieldMapping.Rules rules, SourceLookup.Source source)
+    public static TargetTable read(
+            Session session, FieldMapping.Rules rules, SourceLookup.Source source, FilledColumns filled)
             throws SQLException {
         FollowSettings settings = rules.settings();
         Dialect dialect = session.dialect();
@@ -85,20 +90,20 @@ public record TargetTable(TableInfo info, KeyedTable rows, FieldMapping mapping,
         JobBlockedException.throwIfAny(problems);
         RowValues values = new RowValues(dialect, List.copyOf(columns));
         FieldMapping mapping = FieldMapping.of(rules, info, values.columns(), key, problems);
-        List<String> reinterpretations = source.schema()
-                .map(schema -> SourceFit.reinterpretations(mapping, schema))
-                .orElse(List.of());
-        if (rules.isStrict()) {
-            problems.addAll(reinterpretations);
-        } else {
-            reinterpretations.forEach(rules.notes()::addSentence);
-        }
+        source.schema().ifPresent(schema -> problems.addAll(SourceFit.reinterpretations(mapping, schema)));
         JobBlockedException.throwIfAny(problems);
         return new TargetTable(
-                info, new KeyedTable(info.name(), new RowKeys(settings.prefix(), key), values), mapping, source);
+                info,
+                new KeyedTable(info.name(), new RowKeys(settings.prefix(), key), values),
+                mapping,
+                source,
+                filled);
     }
 
-    /** Changes whenever the table must be loaded again. It starts with {@link #prefixDigest}. */
+    /**
+     * Changes whenever the table must be loaded again. It starts with {@link #prefixDigest}, and includes the columns
+     * that have no field. Bookmarks store it, so another formula would make every follower load its table.
+     */
     public String definition() {
         List<String> ignored = mapping.rules().settings().ignored();
         return prefixDigest()
@@ -113,57 +118,86 @@ public record TargetTable(TableInfo info, KeyedTable rows, FieldMapping mapping,
         return !session.any("SELECT 1 FROM " + session.name(info.name()) + " LIMIT 1");
     }
 
+    /** Returns whether only the values tell which columns the follower writes; see {@link FilledColumns}. */
+    boolean learnsColumns() {
+        return source.schema().isEmpty() && mapping.rules().settings().columns().isEmpty();
+    }
+
+    /**
+     * Returns whether a column gets its default if a value has no field for it. A capture's values have all its fields,
+     * so any other column is the application's unless the job lists it.
+     */
+    private boolean resets(Column column) {
+        return learnsColumns()
+                ? filled.contains(column)
+                : !mapping.rules().settings().columns().isEmpty();
+    }
+
     /** Returns how a row differs from the value of its key; empty if it does not. */
     Optional<String> difference(KeyedTable.Row row, Bytes value) {
-        return mapping.rules().isStrict() ? difference(row, value, true) : differenceInOwnColumns(row, value);
+        return difference(row, value, fields -> differing(row, fields));
     }
 
-    /** Like {@link #difference}, but a column that is not listed and has no field may be an application's. */
-    Optional<String> differenceInOwnColumns(KeyedTable.Row row, Bytes value) {
-        return difference(row, value, !mapping.rules().settings().columns().isEmpty());
+    /**
+     * Like {@link #difference}, for the checks that no operator has asked for. They do not reset a column that the job
+     * does not list, and only note a number that a follower up to release 0.8 has rounded.
+     */
+    Optional<String> damage(KeyedTable.Row row, Bytes value) {
+        return difference(
+                row,
+                value,
+                fields -> differing(row, fields)
+                        .filter(column -> fields.containsKey(column)
+                                ? !notesRounding(column, row.columns().get(column), fields.get(column))
+                                : !learnsColumns()));
     }
 
-    private Optional<String> difference(KeyedTable.Row row, Bytes value, boolean comparesUnfilled) {
+    private Optional<String> difference(
+            KeyedTable.Row row, Bytes value, Function<Map<Column, Object>, Stream<Column>> comparison) {
         try {
             return row.isOversized()
                     ? Optional.of("the row is larger than any value")
-                    : firstDifferent(row, mapping.read(value), comparesUnfilled)
+                    : comparison
+                            .apply(mapping.read(value))
+                            .findFirst()
                             .map(column -> "column " + column.name() + " differs");
         } catch (IllegalArgumentException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
     }
 
-    private Optional<Column> firstDifferent(KeyedTable.Row row, Map<Column, Object> fields, boolean comparesUnfilled) {
-        for (Column column : mapping.columns()) {
+    private Stream<Column> differing(KeyedTable.Row row, Map<Column, Object> fields) {
+        return mapping.columns().stream().filter(column -> {
             Object field = fields.get(column);
-            if (field == null && (column.hasDefault() || mapping.key().contains(column))) {
-                continue;
-            }
             String stored = row.columns().get(column);
-            if (field == null && stored != null && !comparesUnfilled) {
-                mapping.rules().notes().add(FieldNotes.Topic.FOREIGN, column.name());
-                continue;
+            if (field == null) {
+                return hasValue(row, column) && resets(column);
             }
-            boolean isSame = (field == null || field == Json.Null.NULL)
-                    ? stored == null
-                    : stored != null && holds(column, stored, field);
-            if (!isSame) {
-                return Optional.of(column);
-            }
-        }
-        return Optional.empty();
+            return field == Json.Null.NULL
+                    ? stored != null
+                    : stored == null || !ValueComparison.holds(column.kind(), stored, field);
+        });
     }
 
-    private boolean holds(Column column, String stored, Object field) {
-        if (ValueComparison.holds(column.kind(), stored, field)) {
-            return true;
-        }
-        boolean isTolerated = !mapping.rules().isStrict() && ValueComparison.holdsRounded(column.kind(), stored, field);
-        if (isTolerated) {
+    /** Returns whether a column has a value that is known to be neither its default nor a part of the key. */
+    boolean hasValue(KeyedTable.Row row, Column column) {
+        return row.columns().containsKey(column)
+                && !column.hasDefault()
+                && !mapping.key().contains(column);
+    }
+
+    private boolean notesRounding(Column column, @Nullable String stored, Object field) {
+        Kind kind = column.kind();
+        boolean isRounded = stored != null
+                && field != Json.Null.NULL
+                && (ValueComparison.holdsRounded(kind, stored, field)
+                        || kind.approximation(field)
+                                .filter(near -> ValueComparison.holds(kind, stored, near))
+                                .isPresent());
+        if (isRounded) {
             mapping.rules().notes().add(FieldNotes.Topic.ROUNDED, column.name());
         }
-        return isTolerated;
+        return isRounded;
     }
 
     /**
@@ -173,6 +207,7 @@ public record TargetTable(TableInfo info, KeyedTable rows, FieldMapping mapping,
      */
     boolean apply(Database database, Map<Bytes, Optional<Bytes>> changes, Database.Work<Boolean> guard)
             throws SQLException {
+        filled.include(this, changes.values());
         try {
             return database.transaction(session -> {
                 if (!guard.run(session)) {
@@ -231,11 +266,12 @@ public record TargetTable(TableInfo info, KeyedTable rows, FieldMapping mapping,
                     .computeIfAbsent(List.copyOf(row.keySet()), columns -> new ArrayList<>())
                     .add(List.copyOf(row.values()));
         }
-        List<Column> overwritten = rows.values().columns().stream()
-                .filter(column -> !info.key().contains(column))
-                .toList();
         Dialect dialect = session.dialect();
         for (Map.Entry<List<Column>, List<List<Object>>> group : byColumns.entrySet()) {
+            List<Column> overwritten = mapping.columns().stream()
+                    .filter(column -> !info.key().contains(column))
+                    .filter(column -> group.getKey().contains(column) || resets(column))
+                    .toList();
             session.insert(info.name(), group.getKey(), group.getValue(), dialect.onConflict(info.key(), overwritten));
         }
         readBack(session, fields);
@@ -252,7 +288,8 @@ public record TargetTable(TableInfo info, KeyedTable rows, FieldMapping mapping,
                     requireDistinctKeys(session, keys);
                     throw blocked(key, "the primary key " + rows.keys().names() + " cannot hold it exactly");
                 }
-                Optional<Column> changed = firstDifferent(row, requireNonNull(written.get(key)), true);
+                Optional<Column> changed =
+                        differing(row, requireNonNull(written.get(key))).findFirst();
                 if (changed.isPresent()) {
                     requireDistinctKeys(session, keys);
                     throw blocked(
@@ -312,7 +349,6 @@ public record TargetTable(TableInfo info, KeyedTable rows, FieldMapping mapping,
     private void requireKnownKeyOrder(Map<Column, Object> fields) {
         if (source.schema().isEmpty()
                 && source.writer() != SourceLookup.Writer.NO_CAPTURE
-                && mapping.rules().isStrict()
                 && mapping.rules().settings().key().isEmpty()
                 && mapping.key().stream()
                                 .filter(part -> !fields.containsKey(part))

@@ -3,7 +3,6 @@ package io.ratiskv.sync.internal.follow.queue;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.follow.FieldMapping;
-import io.ratiskv.sync.internal.row.FieldNotes;
 import io.ratiskv.sync.internal.row.RowValues;
 import io.ratiskv.sync.internal.sql.Column;
 import io.ratiskv.sync.internal.sql.Kind;
@@ -99,16 +98,12 @@ record MessageTargetTable(TableName name, RowValues values, FieldMapping mapping
         }
     }
 
-    private void checkRounding(Session session, Map<Column, Session.Value> row) throws SQLException {
+    private static void checkRounding(Session session, Map<Column, Session.Value> row) throws SQLException {
         for (Session.Value value : row.values()) {
             Column column = value.column();
             String text = value.canonical();
             if (text != null && isRounded(session, column, text)) {
-                mapping.object(
-                        FieldNotes.Topic.ROUNDED,
-                        column.name(),
-                        String.valueOf(RowValues.misfit(column, "the database would round a number")
-                                .getMessage()));
+                throw RowValues.misfit(column, "the database would round a number");
             }
         }
     }

@@ -16,10 +16,8 @@ import io.ratiskv.client.Transaction;
 import io.ratiskv.client.recipes.JdbcInbox;
 import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.follow.FieldMapping;
-import io.ratiskv.sync.internal.follow.Strictness;
 import io.ratiskv.sync.internal.job.JobMonitor;
 import io.ratiskv.sync.internal.job.QuietPeriod;
-import io.ratiskv.sync.internal.job.RestorePause;
 import io.ratiskv.sync.internal.job.SetupChecks;
 import io.ratiskv.sync.internal.job.Ticker;
 import io.ratiskv.sync.internal.job.Worker;
@@ -103,7 +101,6 @@ public final class QueueFollower implements Worker {
 
     private volatile List<String> cleanupNotes = List.of();
     private volatile long idMask;
-    private volatile Strictness strictness = Strictness.LENIENT;
     private @Nullable ConsumeHandle consumer;
 
     public QueueFollower(KvClient db, FollowSettings follow) {
@@ -121,7 +118,6 @@ public final class QueueFollower implements Worker {
     @Override
     public Pause step() throws SQLException {
         if (inspection.isDue() || consumer == null || isReplaced) {
-            strictness = Strictness.of(db, follow).replacing(strictness, follow.name());
             MessageTargetTable target = database.transaction(this::target);
             TableName inboxTable = database.autoCommit(INBOX::resolve);
             OwnTables.ensure(
@@ -186,7 +182,7 @@ public final class QueueFollower implements Worker {
     }
 
     private boolean isRestored(String key) {
-        History history = RestorePause.history(db);
+        History history = db.admin().history();
         return !history.gaps().isEmpty()
                 || (history.upgraded() && StoreCalls.revision(db, key) >= RESTORED_REVISION_MIN);
     }
@@ -229,8 +225,7 @@ public final class QueueFollower implements Worker {
     }
 
     private MessageTargetTable target(Session session) throws SQLException {
-        return MessageTargetTable.read(
-                session, new FieldMapping.Rules(follow, strictness, Optional.empty(), fieldNotes));
+        return MessageTargetTable.read(session, new FieldMapping.Rules(follow, Optional.empty(), fieldNotes));
     }
 
     /** The consumer splits a batch that fails, until the rejected message is alone. */
@@ -367,7 +362,6 @@ public final class QueueFollower implements Worker {
     @Override
     public void check(SetupChecks checks) throws SQLException {
         checks.ownKeys(follow.name());
-        strictness = checks.problems().isEmpty() ? Strictness.of(db, follow) : Strictness.withoutStore(follow);
         List<QueuedMessage> next = List.of();
         try {
             if (queue().isEmpty()) {

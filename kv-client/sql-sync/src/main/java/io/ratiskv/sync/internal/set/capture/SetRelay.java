@@ -201,7 +201,6 @@ final class SetRelay {
         private final List<Op> operations = new ArrayList<>();
         private List<RowId> moved = List.of();
         private @Nullable List<RowId> witness;
-        private Optional<String> problem = Optional.empty();
         private long bytes;
         private long revision;
         private int records;
@@ -434,12 +433,6 @@ final class SetRelay {
                     .filter(omission -> set.described().containsKey(omission.table()))
                     .toList();
             operations.add(Put.of(published.isEmpty() ? keys.marker() : keys.partialMarker(), marker.encode()));
-            problem = published.stream()
-                    .filter(Omission::needsOperator)
-                    .map(omission -> omission.reason()
-                            + ". A follower of release 0.4 waits even if its target lacks that table or"
-                            + " column; upgrade it")
-                    .findFirst();
         }
 
         private boolean isPostgres() {
@@ -461,8 +454,7 @@ final class SetRelay {
                     ? List.of()
                     : witness.stream().filter(id -> !moved.contains(id)).toList();
             ReceiptChain chain = set.chain();
-            operations.add(
-                    problem.isPresent() ? Put.of(keys.problem(), Bytes.of(problem.get())) : Delete.key(keys.problem()));
+            operations.add(Delete.key(keys.problem()));
             if (!chain.append(
                     revision,
                     chain.receipt(revision, bookmark.nowMicros(), moved, pending, RestoreWatch.NONE),

@@ -62,7 +62,7 @@ public record CopyInspection(KvClient db, Database database, FollowSetSettings f
                         () -> new JobBlockedException("follower " + follow.name() + " has never run; start it first"));
         Map<String, SourceTable> sources = SourceTable.readAll(db, keys, 0);
         if (sources.isEmpty()) {
-            return new Differences(0, 0, 0, List.of(), Optional.of(noMarker()));
+            return new Differences(0, 0, 0, List.of(), Optional.of(noMarker()), List.of());
         }
         Optional<Marker> latest = Marker.latest(db, keys);
         FilledTables owned = FilledTables.read(db, follow.name()).upgraded(keys, sources);

@@ -194,7 +194,7 @@ public final class SetFollower implements VerifiableWorker {
     }
 
     private void reportCaptureProblem(CopyState copy) throws SQLException {
-        // A problem that commits with a marker only repeats one of its omissions.
+        // A capture of release 0.8 can commit a problem with a marker, which only repeats one of its omissions.
         String problem = StoreCalls.at(db, keys.problem(), 0)
                 .filter(entry -> entry.modRevision()
                         > Marker.latest(db, keys).map(Marker::revision).orElse(0L))

@@ -1,0 +1,171 @@
+package io.ratiskv.sync;
+
+import static io.ratiskv.sync.SyncedTables.assertEqual;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ratiskv.sync.internal.sql.Digests;
+import io.ratiskv.sync.internal.state.JobKeys;
+import io.ratiskv.sync.internal.state.StoreCalls;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The follower of a prefix leaves a column alone unless its source has a field for it. */
+final class OwnColumnsIT {
+    private static final String COPIES =
+            "CREATE TABLE copies (id INT PRIMARY KEY, n INT, own INT, credit INT NOT NULL DEFAULT 0)";
+
+    /** What release 0.8 has recorded in the bookmark for these columns on PostgreSQL. */
+    private static final String COPIES_DIGEST = "84b7b0a413e352fd5f91b65a54b94fe8";
+
+    @RegisterExtension
+    final SyncFixture fixture = new SyncFixture();
+
+    private SyncedTables tables;
+
+    @OnEachDialect
+    void a_column_that_the_capture_lacks_survives_changes_loads_and_repairs(Engine engine) throws Exception {
+        tables = SyncedTables.on(
+                fixture,
+                engine,
+                COPIES,
+                "CREATE TABLE items (id INT PRIMARY KEY, n INT)",
+                "INSERT INTO items VALUES (1, 1)");
+        SteppedJob capture = tables.stepped(tables.capture()).drain();
+
+        assertOwnColumnsSurvive(() -> {
+            tables.execute("UPDATE items SET n = 2");
+            capture.drain();
+        });
+    }
+
+    @OnEachDialect
+    void a_column_that_no_value_has_had_survives_changes_loads_and_repairs(Engine engine) throws Exception {
+        tables = SyncedTables.on(fixture, engine, COPIES);
+        tables.put("1", "{'n':1}");
+
+        assertOwnColumnsSurvive(() -> tables.put("1", "{'n':2}"));
+    }
+
+    private interface Change {
+        void run() throws Exception;
+    }
+
+    private void assertOwnColumnsSurvive(Change change) throws Exception {
+        SteppedJob follower = tables.stepped(tables.follow()).load();
+        tables.execute("UPDATE copies SET own = 5, credit = 5000");
+
+        change.run();
+        follower.until(
+                () -> assertThat(tables.database().rows("SELECT n FROM copies")).containsExactly("2"));
+        assertThat(tables.copies()).containsExactly("1|2|5|5000");
+        assertEqual(tables.verify(tables.follow()), 1);
+        assertThat(tables.sync().check(tables.follow(), List.of())).isEqualTo(new Readiness(List.of(), List.of()));
+
+        tables.execute("UPDATE copies SET n = 9", "ALTER TABLE copies ADD later INT");
+        follower.inspect().load();
+        assertThat(tables.copies()).containsExactly("1|2|5|5000|null");
+
+        tables.execute("UPDATE copies SET n = 9");
+        assertEqual(tables.repair(tables.follow()), 1);
+        assertThat(tables.copies()).containsExactly("1|2|5|5000|null");
+    }
+
+    @Test
+    void a_field_that_only_another_process_has_seen_is_reset_when_it_is_removed() throws Exception {
+        tables = SyncedTables.on(fixture, Engine.POSTGRESQL, COPIES);
+        tables.put("1", "{}");
+        SteppedJob unaware = tables.stepped(tables.follow()).load();
+        unaware.step();
+
+        tables.put("1", "{'n':1}");
+        tables.stepped(tables.follow())
+                .until(() -> assertThat(tables.copies()).containsExactly("1|1|null|0"))
+                .close();
+        tables.put("1", "{}");
+
+        unaware.until(() -> assertThat(tables.copies()).containsExactly("1|null|null|0"));
+    }
+
+    @Test
+    void a_repair_resets_a_column_whose_last_field_was_removed_while_the_follower_was_stopped() throws Exception {
+        tables = SyncedTables.on(fixture, Engine.POSTGRESQL, COPIES);
+        tables.put("1", "{'n':1}");
+        tables.stepped(tables.follow()).load().close();
+        tables.put("1", "{}");
+
+        assertEqual(tables.repair(tables.follow()), 1);
+        assertThat(tables.copies()).containsExactly("1|null|null|0");
+    }
+
+    /** Creates what a follower of release 0.8 has stored once its table was up to date. */
+    private void followedByRelease08(String columnsDigest, String rows) throws Exception {
+        Follow follow = tables.follow();
+        String identity = UUID.randomUUID().toString();
+        tables.database().executeAsAdministrator(TableSync.ddl(follow));
+        tables.execute(
+                "INSERT INTO copies VALUES " + rows,
+                "INSERT INTO kv_bookmarks (name, subject, identity, revision, definition) VALUES ('%s', 'copies', '%s', %d, '%s')"
+                        .formatted(
+                                follow.name(),
+                                identity,
+                                StoreCalls.revision(fixture.db(), tables.prefix()),
+                                Digests.of(tables.prefix(), 16) + columnsDigest));
+        fixture.db().put(JobKeys.followerKey(follow.name()), identity);
+    }
+
+    @Test
+    void an_upgraded_follower_keeps_own_columns_and_the_definition_that_release_0_8_expects() throws Exception {
+        tables = SyncedTables.on(fixture, Engine.POSTGRESQL, COPIES);
+        tables.put("1", "{'n':1}");
+        tables.put("2", "{}");
+        followedByRelease08(COPIES_DIGEST, "(1, 1, 5, 5000), (2, NULL, 6, 6000)");
+        tables.put("1", "{}");
+
+        tables.stepped(tables.follow())
+                .until(() -> assertThat(tables.database().rows("SELECT n FROM copies"))
+                        .containsOnly("null"));
+
+        assertThat(tables.database().rows("SELECT definition FROM kv_bookmarks").getFirst())
+                .endsWith(COPIES_DIGEST);
+        assertEqual(tables.repair(tables.follow()), 2);
+        assertThat(tables.copies()).containsExactly("1|null|5|5000", "2|null|6|6000");
+    }
+
+    @Test
+    void an_upgraded_follower_blocks_on_a_column_that_both_values_and_the_application_fill() throws Exception {
+        tables = SyncedTables.on(fixture, Engine.POSTGRESQL, COPIES);
+        tables.put("1", "{'n':1,'own':1}");
+        tables.put("2", "{'n':2}");
+        followedByRelease08(COPIES_DIGEST, "(1, 1, 1, 0), (2, 2, 6, 0)");
+
+        assertThatThrownBy(() -> tables.repair(tables.follow())).hasMessageContaining("column own ");
+        String problem = tables.stepped(tables.follow()).blocked();
+        assertThat(problem).contains("column own ", "setting columns");
+        assertThat(tables.sync().check(tables.follow())).containsExactly(problem);
+
+        assertEqual(tables.repair(tables.follow().columns("n")), 2);
+        assertThat(tables.copies()).containsExactly("1|1|1|0", "2|2|6|0");
+    }
+
+    @Test
+    void a_number_that_release_0_8_has_rounded_is_reported_but_blocks_only_a_load() throws Exception {
+        tables = SyncedTables.on(fixture, Engine.POSTGRESQL, "CREATE TABLE copies (id INT PRIMARY KEY, ratio FLOAT8)");
+        tables.put("1", "{'ratio':0.12345678901234567890123}");
+        followedByRelease08("fbf689db7f9203d013822c3f1fdb3051", "(1, 0.12345678901234568)");
+        AtomicLong nanos = new AtomicLong();
+        SteppedJob follower = SteppedJob.of(fixture, tables.follow(), Duration.ZERO, nanos::get);
+
+        follower.until(() -> {
+            nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+            assertThat(follower.notes()).singleElement().asString().contains("rounded", "ratio");
+        });
+
+        assertThat(tables.verify(tables.follow()).different()).isOne();
+        assertThatThrownBy(() -> tables.repair(tables.follow())).hasMessageContaining("column ratio");
+    }
+}
