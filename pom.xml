@@ -89,7 +89,7 @@
         <protobuf.version>4.37.1</protobuf.version>
         <caffeine.version>3.3.1</caffeine.version>
         <bouncycastle.version>1.87</bouncycastle.version>
-        <nimbus.version>10.11.2</nimbus.version>
+        <nimbus.version>11.0</nimbus.version>
         <picocli.version>4.7.7</picocli.version>
         <jline.version>4.7.1</jline.version>
         <slf4j.version>2.0.20</slf4j.version>
@@ -135,6 +135,7 @@
         <hikaricp.version>7.1.0</hikaricp.version>
         <aws-sdk.version>2.61.10</aws-sdk.version>
         <!-- Peers to measure against: etcd's client is plain gRPC with a Netty of its own inside; ZooKeeper is client and servers. -->
+        <!-- The newest version that has all of its modules. -->
         <grpc.version>1.86.0</grpc.version>
         <amqp-client.version>5.39.0</amqp-client.version>
         <zookeeper.version>3.10.0</zookeeper.version>
@@ -144,7 +145,7 @@
         <jboss-logging.version>3.6.3.Final</jboss-logging.version>
         <!-- Two Kubernetes models, because each detects errors in manifests that the other accepts. -->
         <fabric8.version>8.0.0</fabric8.version>
-        <kubernetes-client-api.version>27.0.1</kubernetes-client-api.version>
+        <kubernetes-client-api.version>28.0.0</kubernetes-client-api.version>
         <jackson.version>2.23.1</jackson.version>
 
         <!-- Static checks. -->

@@ -20,18 +20,13 @@ updates:
       - dependency-name: com.google.errorprone:*
       - dependency-name: org.junit:junit-bom
         update-types: ["version-update:semver-major"]
-      - dependency-name: org.mariadb.jdbc:mariadb-java-client
-        update-types: ["version-update:semver-major"]
-      # Updated only in a release that changes no other format; see docs/reference/compatibility.md.
+      # Updated by hand, in a commit of its own; see docs/internals/ratis.md.
       - dependency-name: org.apache.ratis:ratis-client
       - dependency-name: org.apache.ratis:ratis-common
       - dependency-name: org.apache.ratis:ratis-grpc
       - dependency-name: org.apache.ratis:ratis-metrics-*
       - dependency-name: org.apache.ratis:ratis-proto
       - dependency-name: org.apache.ratis:ratis-server*
-      # Each module names the Spring line that it is built for or tested with.
-      - dependency-name: org.springframework*
-        update-types: ["version-update:semver-major"]
   - package-ecosystem: github-actions
     directory: /
     schedule:

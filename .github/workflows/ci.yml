@@ -33,23 +33,23 @@ jobs:
         run: |
           apt-get update
           apt-get install -y --no-install-recommends ca-certificates curl git bzip2 procps
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The soak tier builds earlier releases.
           fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       # For MySQL, SeaweedFS, Helm and Kustomize, which Debian does not package.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v6
         if: matrix.command != '.ci/run'
         with:
           path: .ci/soak-results.tsv
@@ -58,12 +58,12 @@ jobs:
       # Maven ignores the HOME that the runner sets, and the scripts use it to find Maven's repository.
       - run: mkdir -p "$HOME/.m2" && ln -s "$HOME/.m2" ~root/.m2
       - run: ${{ matrix.command }}
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v6
         if: always() && matrix.command != '.ci/run'
         with:
           path: .ci/soak-results.tsv
           key: soak-${{ github.run_id }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: reports-${{ strategy.job-index }}

@@ -27,14 +27,14 @@ jobs:
         # Activates the environment of micromamba.
         shell: bash -leo pipefail {0}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           environment-name: check
           create-args: kubernetes-helm=${{ matrix.helm }} seaweedfs=4.18
@@ -79,7 +79,7 @@ jobs:
           --archive "$RUNNER_TEMP/archive.env" --stop-node 'docker kill' --keep
       - if: failure()
         run: kind export logs "$RUNNER_TEMP/logs"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: logs-${{ strategy.job-index }}

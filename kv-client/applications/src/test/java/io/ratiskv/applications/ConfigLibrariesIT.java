@@ -9,6 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
 import com.ulisesbocchio.jasyptspringboot.annotation.EnableEncryptableProperties;
+import com.ulisesbocchio.jasyptspringboot.encryptor.DefaultLazyEncryptor;
 import io.ratiskv.spring.KvConfigAutoConfiguration;
 import io.ratiskv.spring.KvConfigChangedEvent;
 import java.util.ArrayList;
@@ -20,8 +21,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
-import org.jasypt.encryption.pbe.StandardPBEStringEncryptor;
-import org.jasypt.iv.RandomIvGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +48,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
+import org.springframework.mock.env.MockEnvironment;
 import reactor.core.publisher.Flux;
 
 /** Compares a refreshed application with a restarted one, beside libraries that wrap or precede the imports. */
@@ -70,11 +70,10 @@ class ConfigLibrariesIT extends SharedCluster {
             if (this != JASYPT) {
                 return "{cipher}" + new EncryptorFactory().create(KEY).encrypt(secret);
             }
-            StandardPBEStringEncryptor encryptor = new StandardPBEStringEncryptor();
-            encryptor.setPassword(KEY);
-            encryptor.setAlgorithm("PBEWITHHMACSHA512ANDAES_256");
-            encryptor.setIvGenerator(new RandomIvGenerator());
-            return "ENC(" + encryptor.encrypt(secret) + ")";
+            MockEnvironment settings = new MockEnvironment()
+                    .withProperty("jasypt.encryptor.password", KEY)
+                    .withProperty("jasypt.encryptor.key-obtention-iterations", "1000");
+            return "ENC(" + new DefaultLazyEncryptor(settings).encrypt(secret) + ")";
         }
     }
 
@@ -278,6 +277,7 @@ class ConfigLibrariesIT extends SharedCluster {
                                         "--spring.cloud.bootstrap.enabled=" + (with == Library.BOOTSTRAP),
                                         "--encrypt.key=" + KEY,
                                         "--jasypt.encryptor.password=" + KEY,
+                                        "--jasypt.encryptor.key-obtention-iterations=1000",
                                         "--logging.level.io.ratiskv.spring.internal.config=debug"),
                                 Stream.of(arguments))
                         .toArray(String[]::new));
