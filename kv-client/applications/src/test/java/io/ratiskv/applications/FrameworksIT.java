@@ -95,8 +95,7 @@ class FrameworksIT extends SharedCluster {
     private static final String NOTES = "note";
     private static final Table<?> NOTE = table(NOTES);
 
-    @SuppressWarnings("removal") // The jOOQ of Spring Boot 3 has no replacement.
-    private static final Field<Long> ID = field("id", SQLDataType.BIGINT.identity(true));
+    private static final Field<Long> ID = field("id", SQLDataType.BIGINT.generatedByDefaultAsIdentity());
 
     private static final Field<String> LABEL = field("label", String.class);
 
@@ -321,7 +320,6 @@ class FrameworksIT extends SharedCluster {
 
     @ParameterizedTest
     @ValueSource(classes = {Note.class, AutoNote.class, SequenceNote.class, TableNote.class})
-    @OnBothBoots
     void jpa_writes_follow_the_global_outcome_and_never_reuse_an_id(Class<? extends Labeled> type) {
         List<Long> ids = new ArrayList<>();
 

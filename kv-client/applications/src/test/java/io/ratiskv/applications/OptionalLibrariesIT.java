@@ -9,6 +9,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,8 @@ class OptionalLibrariesIT extends SharedCluster {
     private static final String SPRING = "org.springframework.transaction. org.springframework.dao. "
             + "org.springframework.jdbc. org.springframework.orm. org.springframework.integration. ";
 
+    record Price(int cents) {}
+
     /** Runs in the class loader under test. */
     public static final class Starter implements Consumer<String[]> {
         @Override
@@ -36,11 +39,20 @@ class OptionalLibrariesIT extends SharedCluster {
                     .filter(name -> !name.endsWith(".KvLocksAutoConfiguration"))
                     .map(name -> ClassUtils.resolveClassName(name, loader))
                     .toArray(Class<?>[]::new);
+            String jackson3 = "tools.jackson.databind.json.JsonMapper";
+            String jackson2 = "com.fasterxml.jackson.databind.ObjectMapper";
             new ApplicationContextRunner()
+                    .withBean(ClassUtils.resolveClassName(
+                            ClassUtils.isPresent(jackson3, loader) ? jackson3 : jackson2, loader))
                     .withConfiguration(AutoConfigurations.of(configurations))
                     .withPropertyValues(properties)
-                    .run(context ->
-                            assertThat(context.getBean(KvTemplate.class)).isNotNull());
+                    .run(context -> {
+                        KvTemplate kv = context.getBean(KvTemplate.class);
+                        Price price = new Price(3);
+                        String key = "prices/" + UUID.randomUUID();
+                        kv.put(key, price);
+                        assertThat(kv.get(key, Price.class)).contains(price);
+                    });
         }
     }
 
@@ -69,7 +81,9 @@ class OptionalLibrariesIT extends SharedCluster {
     @ParameterizedTest
     @CsvSource({
         SPRING + "org.apache.ibatis., ratis-kv.sagas.enabled=true",
-        "org.springframework.cloud. reactor., ratis-kv.cache.prefix=cache/",
+        "tools.jackson., ratis-kv.cache.prefix=cache/",
+        "org.springframework.cloud. reactor. com.fasterxml.jackson.core. com.fasterxml.jackson.databind.,"
+                + " ratis-kv.cache.prefix=cache/",
         "org.springframework.cloud.loadbalancer. reactor. org.springframework.web.reactive., ratis-kv.discovery.enabled=true",
         "org.springframework.jdbc. org.springframework.orm. org.apache.ibatis., ratis-kv.transactions.group=test",
         "io.micrometer.core. org.springframework.boot.actuate. org.springframework.boot.health.,"

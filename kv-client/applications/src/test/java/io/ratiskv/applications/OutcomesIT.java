@@ -20,7 +20,6 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -28,7 +27,6 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Caches and entities follow the outcome of the whole transaction. */
-@Tag("shortened")
 class OutcomesIT extends SharedCluster {
     private static final AtomicBoolean losesDecision = new AtomicBoolean();
 
@@ -109,7 +107,6 @@ class OutcomesIT extends SharedCluster {
     }
 
     @Test
-    @OnBothBoots
     void a_read_only_transaction_fails_only_if_it_would_drop_entities_and_commit_other_changes() {
         long id = shop.stored("kept");
 

@@ -59,7 +59,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -104,7 +103,6 @@ import reactor.core.scheduler.Schedulers;
  * Two services with a database each, one on JPA and one on JDBC. Their work forms one transaction without any
  * application code for it.
  */
-@Tag("shortened")
 class TransactionsIT extends SharedCluster {
 
     private static PostgresServer postgres;
@@ -452,7 +450,6 @@ class TransactionsIT extends SharedCluster {
     }
 
     @Test
-    @OnBothBoots
     void an_annotated_method_commits_databases_feign_calls_and_the_template_and_then_runs_event_listeners(KvClient db)
             throws Exception {
         long before = orders.count();
@@ -586,7 +583,6 @@ class TransactionsIT extends SharedCluster {
     }
 
     @Test
-    @OnBothBoots
     void a_synchronization_that_an_entity_listener_registers_during_the_last_flush_waits_for_the_decision() {
         List<String> told = told(shop);
 
@@ -600,7 +596,6 @@ class TransactionsIT extends SharedCluster {
     }
 
     @Test
-    @OnBothBoots
     void an_exception_that_a_called_service_maps_to_status_200_rolls_everything_back() {
         long before = orders.count();
 
