@@ -117,7 +117,7 @@ final class ApplyIT {
             randomQueue(random, "q.dead");
             db.queues().defineTopic(pick(random, NAMES), pick(random, List.of(Unrouted.values())));
             Set<Object> expected = state();
-            String file = DefinitionsExport.of(db, false);
+            String file = DefinitionsExport.of(db);
             assertThat(changes(file)).as(file).isEmpty();
 
             boolean isFresh = i % 2 == 0;
@@ -186,7 +186,7 @@ final class ApplyIT {
         assertThat(access.roles()).extracting(RoleInfo::name).containsExactly("admin", "backup");
         assertThat(db.queues().peek("q", 0, 10)).hasSize(1);
         assertThat(db.queues().bindings()).hasSize(1);
-        assertThat(DefinitionsExport.of(db, false)).doesNotContain("temporary");
+        assertThat(DefinitionsExport.of(db)).doesNotContain("temporary");
         assertThat(apply("queues: {temporary: {}}").expect(2).err()).contains("ends with a lease");
         assertThat(apply("users: {old: {}}").expect(0).err()).contains("certificates of the removed user old");
         db.leases().revoke(lease);
@@ -208,32 +208,21 @@ final class ApplyIT {
     }
 
     @Test
-    void a_cluster_without_security_takes_queues_and_an_old_log_format_is_refused_before_any_change() throws Exception {
+    void a_cluster_without_security_takes_queues_and_keeps_every_binding() throws Exception {
         Path home = Files.createDirectory(directory.resolve("open"));
         RealKvctl open = new RealKvctl(home);
         Files.writeString(home.resolve("f"), "queues: {q: {}}\ntopics: {t: {unrouted: refuse}}");
-        try (EmbeddedMember old =
-                EmbeddedMember.alone(home.resolve("data")).upToFormat(6).start().awaitReady()) {
-            String endpoints = "--endpoints=" + old.endpoint();
-            assertThat(open.here("apply", "f", endpoints).expect(5).err()).contains("topic t", "needs log format 7");
-            open.here("apply", "f", "--dry-run", endpoints).expect(5);
-            assertThat(open.here("export", endpoints).expect(0).out()).doesNotContain("q: {}");
-
-            old.upToFormat(7).restart("--raft.log-format=7");
-            await().untilAsserted(() -> open.here("apply", "f", endpoints).expect(0));
+        try (EmbeddedMember unsecured = EmbeddedMember.alone(home.resolve("data")).start().awaitReady()) {
+            String endpoints = "--endpoints=" + unsecured.endpoint();
+            open.here("apply", "f", endpoints).expect(0);
             assertThat(open.here("export", endpoints).expect(0).out()).contains("queues:\n  q: {}\ntopics:");
 
             // Without a login, a binding has no owner.
             open.here("topic", "bind", "t", "q", endpoints).expect(0);
-            open.here("apply", "f", "--dry-run", endpoints).expect(1);
-            Files.writeString(home.resolve("f"), "defaults: 0.7\nqueues: {q: {}}");
             open.here("apply", "f", endpoints).expect(0);
             assertThat(open.here("apply", "f", "--dry-run", endpoints).expect(0).err())
                     .contains("queue q keeps its binding to topic t with pattern #, whose owner is unknown");
         }
-        assertThat(changes(ADMIN.replace("users: {", "users: {a: {service-accounts: [n/a]}, ")))
-                .extracting(Changes.Change::logFormat)
-                .containsExactly(0, 8);
     }
 
     @Test
@@ -304,7 +293,7 @@ final class ApplyIT {
 
         RealKvctl.Run run = apply("queues: {a: {}, b: {}}", "--certificates=cluster/certificates/users/cid");
 
-        assertThat(run.expect(4).err()).contains("was not checked", "made 1 of 2", "add queue b");
+        assertThat(run.expect(4).err()).contains("made 1 of 2", "add queue b");
     }
 
     @ParameterizedTest

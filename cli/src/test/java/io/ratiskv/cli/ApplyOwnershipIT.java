@@ -9,6 +9,7 @@ import io.ratiskv.client.Binding;
 import io.ratiskv.client.BindingOwner;
 import io.ratiskv.client.Grant;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.QueueInfo;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.UserInfo;
 import io.ratiskv.server.testing.EmbeddedMember;
@@ -43,7 +44,6 @@ import net.jqwik.api.lifecycle.BeforeTry;
 /** Applies files to a secured member on which a service declares its own bindings. */
 @Tag("shortened")
 final class ApplyOwnershipIT {
-    private static final String KEY = "defaults: \"0.7\"\n";
     private static final String PLATFORM = """
             roles: {admin: {cluster: [admin]}, service: {manage: ['*'], receive: ['*']}}
             users: {admin: {roles: [admin]}, service: {roles: [service], subjects: {test-issuer: [service]}}}
@@ -69,7 +69,7 @@ final class ApplyOwnershipIT {
     /** A file with a role, a user and a queue of one name. */
     record Team(String name, String verb, Set<String> patterns) {
         String text() {
-            return KEY + """
+            return """
                     roles: {%1$s: {%2$s: [%1$s]}}
                     users: {%1$s: {roles: [%1$s], subjects: {test-issuer: [%1$s-%2$s]}}}
                     queues: {%1$s: {}}
@@ -90,7 +90,7 @@ final class ApplyOwnershipIT {
         member = kvctl.embedSecured(
                 "test",
                 issuer.entrySet().stream().map(setting -> "--" + setting).toArray(String[]::new));
-        write("platform.yaml", KEY + PLATFORM);
+        write("platform.yaml", PLATFORM);
         kvctl.here("apply", "platform.yaml").expect(0);
         kvctl.here("cert", "issue", "user", "service", "--directory", "cluster/certificates")
                 .expect(0);
@@ -113,6 +113,7 @@ final class ApplyOwnershipIT {
 
     @BeforeTry
     void clear() throws IOException {
+        access.users().stream().filter(user -> !user.enabled()).forEach(user -> access.removeUser(user.name()));
         apply(PLATFORM, "--prune").expect(0);
         db.queues().bindings().forEach(one -> db.queues().unbind(one.topic(), one.queue(), one.pattern()));
     }
@@ -178,6 +179,12 @@ final class ApplyOwnershipIT {
         for (Team team : release.teams()) {
             command.add(write(team.name() + ".yaml", team.text()).toString());
         }
+        // A retired team keeps its entry in bindings, which removes the administrators' bindings of its queue.
+        for (QueueInfo queue : db.queues().list()) {
+            if (release.teams().stream().noneMatch(team -> team.name().equals(queue.name()))) {
+                command.add(write(queue.name() + ".yaml", "bindings: {" + queue.name() + ": {}}").toString());
+            }
+        }
         kvctl.here(command.toArray(String[]::new)).expect(0);
         RealKvctl.Run second = kvctl.here(command.toArray(String[]::new)).expect(0);
         assertThat(second.out() + second.err()).contains("the cluster matches").doesNotContain("warning");
@@ -199,19 +206,23 @@ final class ApplyOwnershipIT {
     }
 
     @Example
-    void only_pruning_removes_the_administrators_bindings_of_other_queues_and_a_dry_run_agrees() throws IOException {
+    void the_administrators_bindings_are_removed_only_from_queues_that_the_file_names() throws IOException {
         bind(service, "a", "own");
         bind(db, "a", "named");
         bind(db, "b", "unnamed");
-        String file = KEY + PLATFORM + "queues: {a: {}}";
+        String file = PLATFORM + "queues: {a: {}}\n";
 
         String login = "--certificates=cluster/certificates/users/service";
-        assertThat(apply(KEY + "queues: {b: {}}", "--dry-run", login).expect(0).err())
+        assertThat(apply("queues: {b: {}}", "--dry-run", login).expect(0).err())
                 .contains("keeps its binding to topic t with pattern unnamed, whose owner is an administrator");
-        apply(file).expect(0);
-        assertThat(db.queues().bindings()).extracting(Binding::pattern).containsExactly("own", "unnamed");
-        String planned = apply(file, "--prune", "--dry-run").expect(1).out();
-        assertThat(apply(file, "--prune").expect(0).out()).isEqualTo(planned).contains("queue b", "pattern unnamed");
+        for (String key : List.of("", "defaults: '0.7'\n", "defaults: 0.5\n")) {
+            assertThat(apply(key + file, "--prune").expect(0).err())
+                    .contains("queue b keeps its binding to topic t with pattern unnamed, because no file names");
+            assertThat(db.queues().bindings()).extracting(Binding::pattern).containsExactly("own", "unnamed");
+        }
+        String naming = file + "bindings: {b: {}}";
+        String planned = apply(naming, "--dry-run").expect(1).out();
+        assertThat(apply(naming).expect(0).out()).isEqualTo(planned).contains("queue b", "pattern unnamed");
         assertThat(db.queues().bindings()).extracting(Binding::pattern).containsExactly("own");
     }
 
@@ -225,43 +236,27 @@ final class ApplyOwnershipIT {
     }
 
     @Example
-    void a_file_without_the_key_keeps_the_earlier_rules_and_warns_about_each_loss() throws IOException {
-        bind(service, "a", "own");
-        bind(db, "a", "named");
-        bind(db, "b", "unnamed");
-        access.addUser("ann", List.of(), "a long password");
-        access.addUser("bob", List.of());
-        access.disableUser("bob");
-
-        assertThat(apply(PLATFORM + "queues: {a: {}}", "--prune").expect(0).err())
-                .contains("queue a loses its binding to topic t with pattern own, whose owner is user service")
-                .contains("ann is removed with its password", "disabled user bob is removed")
-                .doesNotContain("named");
-        assertThat(db.queues().bindings()).extracting(Binding::pattern).containsExactly("unnamed");
-        assertThat(access.users()).hasSize(2);
-    }
-
-    @Example
     void a_pruned_user_stays_disabled_and_keeps_its_password() throws IOException {
         access.addUser("ann", List.of("admin"), "a long password");
         access.disableUser("ann");
+        access.addUser("bob", List.of(), "a long password");
 
-        apply(KEY + PLATFORM, "--prune").expect(0);
+        assertThat(apply(PLATFORM, "--prune").expect(0).err()).contains("bob is removed with its password");
 
-        assertThat(access.users()).contains(new UserInfo("ann", List.of(), false, true));
+        assertThat(access.users()).hasSize(3).contains(new UserInfo("ann", List.of(), false, true));
     }
 
     @Example
     void a_directory_is_applied_without_its_hidden_entries_and_other_files() throws IOException {
-        write("mount/..2027/a.yaml", KEY + "bindings: {a: {t: [x]}}");
+        write("mount/..2027/a.yaml", "bindings: {a: {t: [x]}}");
         Files.createSymbolicLink(directory.resolve("mount/..data"), Path.of("..2027"));
         for (String other : List.of("README.md", "a.yaml~", "a.yaml.bak", "#a.yaml#", ".#a.yaml")) {
             write("mount/" + other, "no definitions");
         }
-        assertThat(apply(KEY + PLATFORM, "mount", "--prune").expect(2).err()).contains("has no .yaml or .yml file");
+        assertThat(apply(PLATFORM, "mount", "--prune").expect(2).err()).contains("has no .yaml or .yml file");
 
         Files.createSymbolicLink(directory.resolve("mount/a.yaml"), Path.of("..data/a.yaml"));
-        write("mount/team/b.yml", KEY + "queues: {a: {}, nested: {}}");
+        write("mount/team/b.yml", "queues: {a: {}, nested: {}}");
         kvctl.here("apply", "mount").expect(0);
         assertThat(db.queues().bindings()).containsExactly(new Binding("t", "a", "x"));
         assertThat(db.queues().find("nested")).isPresent();
@@ -275,12 +270,10 @@ final class ApplyOwnershipIT {
     void files_that_conflict_change_nothing() throws IOException {
         Set<Object> before = grants();
 
-        assertThat(apply(KEY + "roles: {service: {}}", "platform.yaml")
+        assertThat(apply("roles: {service: {}}", "platform.yaml")
                         .expect(2)
                         .err())
                 .contains("platform.yaml, line 2: role service appears twice, first in access.yaml, line 2");
-        assertThat(apply("roles: {other: {}}", "platform.yaml").expect(2).err()).contains("different rules");
-        assertThat(apply("defaults: 9.9").expect(2).err()).contains("line 1: defaults: '9.9' is not");
         assertThat(grants()).isEqualTo(before);
     }
 
@@ -294,23 +287,15 @@ final class ApplyOwnershipIT {
     }
 
     @Example
-    void an_export_has_the_key_only_on_request() throws IOException {
-        String file = kvctl.here("export", "--defaults=0.7").expect(0).out();
-
-        assertThat(file).isEqualTo(KEY + kvctl.here("export").expect(0).out());
-        apply(file, "--prune", "--dry-run").expect(0);
-        kvctl.here("export", "--defaults=9.9").expect(2);
-    }
-
-    @Example
-    void an_export_with_the_key_omits_the_bindings_of_services() throws IOException {
+    void an_export_omits_the_bindings_of_services_and_has_the_key_with_which_release_0_8_keeps_them() throws IOException {
         bind(service, "a", "declared");
         bind(db, "a", "applied");
 
-        assertThat(kvctl.here("export").expect(0).out()).contains("applied", "declared");
-        assertThat(kvctl.here("export", "--defaults=0.7").expect(0).out())
-                .contains("applied")
-                .doesNotContain("declared");
+        String file = kvctl.here("export").expect(0).out();
+
+        assertThat(file).startsWith("defaults: \"0.7\"").contains("applied").doesNotContain("declared");
+        assertThat(kvctl.here("export", "--defaults=0.7").expect(0).out()).isEqualTo(file);
+        apply(file, "--prune", "--dry-run").expect(0);
     }
 
     @Example
@@ -323,10 +308,10 @@ final class ApplyOwnershipIT {
         }
 
         for (int run = 0; run < 2; run++) {
-            assertThat(apply(KEY + PLATFORM, "--prune").expect(0).err()).contains("pattern #, whose owner is removed");
+            assertThat(apply(PLATFORM, "--prune").expect(0).err()).contains("pattern #, whose owner is removed");
         }
 
-        String listing = KEY + PLATFORM + "bindings: {a: {t: ['#']}}";
+        String listing = PLATFORM + "bindings: {a: {t: ['#']}}";
         assertThat(apply(listing, "--dry-run").expect(0).err()).contains("until you repeat the binding");
         kvctl.here("topic", "bind", "t", "a").expect(0);
         assertThat(apply(listing, "--dry-run").expect(0).err()).doesNotContain("warning");
@@ -334,12 +319,12 @@ final class ApplyOwnershipIT {
 
     @Example
     void a_team_whose_directory_is_missing_is_not_pruned() throws IOException {
-        write("teams/platform.yaml", KEY + PLATFORM);
+        write("teams/platform.yaml", PLATFORM);
         Path team = Files.createSymbolicLink(directory.resolve("teams/shop"), Path.of("gone"));
         assertThat(kvctl.here("apply", "teams", "--prune").expect(2).err()).contains("no readable file teams/shop");
 
         Files.delete(team);
-        write("teams/shop/access.yaml.txt", KEY);
+        write("teams/shop/access.yaml.txt", PLATFORM);
         assertThat(kvctl.here("apply", "teams", "--prune").expect(2).err())
                 .contains("skipped teams/shop/access.yaml.txt", "file in teams/shop");
     }
@@ -347,7 +332,7 @@ final class ApplyOwnershipIT {
     @Example
     void a_run_fails_if_another_client_changes_the_same_role_meanwhile() throws IOException {
         // The warning about this subject is printed between reading and changing the cluster.
-        write("raced.yaml", KEY + "roles: {r: {read: [a]}}\nusers: {a: {subjects: {test-issuer: ['*']}}}");
+        write("raced.yaml", "roles: {r: {read: [a]}}\nusers: {a: {subjects: {test-issuer: ['*']}}}");
         ByteArrayOutputStream output = new ByteArrayOutputStream() {
             @Override
             public void flush() {

@@ -39,12 +39,12 @@ final class OrdinaryFilesTest {
     @Test
     void apply_skips_a_file_of_comments_beside_one_with_definitions() throws IOException {
         Path comments = Files.writeString(directory.resolve("a.yaml"), "# The team has no queues yet.\n---\n");
-        Path queues = Files.writeString(directory.resolve("b.yaml"), "defaults: '0.7'\nqueues: {orders: {}}\n");
+        Path queues = Files.writeString(directory.resolve("b.yaml"), "queues: {orders: {}}\n");
 
         DefinitionsFile file = DefinitionsFile.read(Map.of("a.yaml", comments, "b.yaml", queues));
 
         assertThat(file.skipped()).containsExactly("a.yaml");
-        assertThat(file.respectsOwners()).isTrue();
+        
     }
 
     @Test

@@ -38,10 +38,9 @@ public final class Changes {
      * @param action add, change or remove
      * @param object such as "role orders"
      * @param detail the affected part of the object; empty for the object itself
-     * @param logFormat the log format that the request needs; 0 if any will do
      */
     public record Change(
-            String action, String object, String detail, int logFormat, Runnable request, Optional<String> addedUser) {
+            String action, String object, String detail, Runnable request, Optional<String> addedUser) {
         @Override
         public String toString() {
             return String.join(" ", action, object, detail).strip();
@@ -61,11 +60,7 @@ public final class Changes {
         LOG_OUT
     }
 
-    private static final int QUEUES_AND_QUOTAS_FORMAT = 5;
-    private static final int TOPICS_FORMAT = 7;
-    private static final int SUBJECTS_FORMAT = 8;
     private static final Grant ADMIN = Grant.of(Grant.Verb.ADMIN);
-    private static final String HOW_TO_KEEP = "; a file with defaults: \"0.7\" would keep it";
 
     /** The Helm chart creates each of them with a role of the same name. */
     private static final Set<String> CHART_USERS = Set.of("backup", "monitoring");
@@ -96,7 +91,7 @@ public final class Changes {
      * Reads the cluster, and returns the changes in the order in which they must be made.
      *
      * @param access makes the changes of users and roles
-     * @param prune whether to remove the users, roles and administrators' bindings that the file omits
+     * @param prune whether to remove the users and roles that the file omits
      * @param byToken whether the caller has logged in with a signed token
      * @throws UsageException if the file does not fit the cluster
      */
@@ -225,7 +220,6 @@ public final class Changes {
                         before == null ? "add" : "change",
                         object,
                         detail.toString(),
-                        QUEUES_AND_QUOTAS_FORMAT,
                         () -> queues.define(spec));
                 known.addAll(List.of(name, letters));
             }
@@ -242,7 +236,6 @@ public final class Changes {
                         "add",
                         "queue " + queue,
                         text(one),
-                        QUEUES_AND_QUOTAS_FORMAT,
                         () -> queues.bind(one.topic(), queue, one.pattern()));
             }
         });
@@ -255,15 +248,18 @@ public final class Changes {
                         "change",
                         "topic " + name,
                         detail,
-                        TOPICS_FORMAT,
                         () -> queues.defineTopic(name, unrouted));
             }
         });
     }
 
+    /**
+     * Removes only the caller's bindings, and only of queues that the file names. The administrators' bindings of other
+     * queues may come from 'kvctl topic bind' or from other files, and those queues would miss messages without them.
+     */
     private void existingBinding(Binding binding, BindingOwner owner, boolean prune) {
         List<Binding> listed = wanted.bindingsByQueue.get(binding.queue());
-        boolean isOmitted = listed == null ? prune && file.respectsOwners() : !listed.contains(binding);
+        boolean isOmitted = listed == null ? prune : !listed.contains(binding);
         boolean isOrphan =
                 owner.kind() == BindingOwner.Kind.USER && !users.isEmpty() && !users.containsKey(owner.user());
         String object = "queue " + binding.queue();
@@ -272,12 +268,12 @@ public final class Changes {
                 notes.accept("warning: " + object + " has a " + text(binding) + ", whose owner is removed; its readers"
                         + " need receive over the topic until you repeat the binding with 'kvctl topic bind'");
             }
-        } else if (owner.isCaller() || !file.respectsOwners()) {
+        } else if (owner.isCaller() && listed == null) {
+            notes.accept("warning: " + object + " keeps its " + text(binding) + ", because no file names the queue; add"
+                    + " the binding to the file, or remove it with 'kvctl topic unbind' or by listing the queue under"
+                    + " bindings with the value {}");
+        } else if (owner.isCaller()) {
             remove(object, text(binding), () -> queues.unbind(binding.topic(), binding.queue(), binding.pattern()));
-            if (!owner.isCaller()) {
-                notes.accept("warning: " + object + " loses its " + text(binding) + ", whose owner is " + text(owner)
-                        + HOW_TO_KEEP);
-            }
         } else if (owner.kind() != BindingOwner.Kind.USER) {
             notes.accept("warning: " + object + " keeps its " + text(binding) + ", whose owner is " + text(owner)
                     + "; add it to the file, or remove it with 'kvctl topic unbind'");
@@ -298,7 +294,6 @@ public final class Changes {
                             "remove",
                             "user " + name,
                             text(subject),
-                            0,
                             () -> access.removeTokenSubject(name, subject));
                 } else if (next != null && !next.equals(name)) {
                     throw file.error(
@@ -322,19 +317,15 @@ public final class Changes {
     }
 
     private void prunedUser(String name) {
-        boolean isDisabled = present.disabledUsers.contains(name);
-        if (isDisabled && file.respectsOwners()) {
+        if (present.disabledUsers.contains(name)) {
             notes.accept("user " + name + " stays without roles or subjects, so that it remains disabled");
             user(name, Definitions.User.NONE);
             return;
         }
-        if (isDisabled) {
-            notes.accept("warning: the disabled user " + name + " is removed, so an earlier file would enable it"
-                    + HOW_TO_KEEP);
-        } else if (present.usersWithPassword.contains(name)) {
+        if (present.usersWithPassword.contains(name)) {
             notes.accept("warning: user " + name + " is removed with its password, which no file can restore");
         }
-        plan(leaving(name), "remove", "user " + name, "", 0, () -> access.removeUser(name));
+        plan(leaving(name), "remove", "user " + name, "", () -> access.removeUser(name));
     }
 
     private void role(String name, List<Grant> grants) {
@@ -342,7 +333,7 @@ public final class Changes {
         if (grants.isEmpty() && !present.roles.containsKey(name)) {
             // Only a grant creates a role. An interruption can leave this one, so it is for an unused key.
             List<Grant> any = List.of(Grant.of(Grant.Verb.READ, KeyRange.key("\0kvctl apply")));
-            plan(Phase.ADD, "add", object, "", 0, () -> {
+            plan(Phase.ADD, "add", object, "", () -> {
                 access.grant(name, any);
                 access.revoke(name, any);
             });
@@ -354,7 +345,7 @@ public final class Changes {
                 .toList();
         for (Grant one : without(grants, before)) {
             Phase phase = leavers.stream().allMatch(user -> mayHave(user, List.of(one))) ? Phase.ADD : Phase.WIDEN;
-            plan(phase, "add", object, text(one), 0, () -> access.grant(name, List.of(one)));
+            plan(phase, "add", object, text(one), () -> access.grant(name, List.of(one)));
         }
         without(before, grants).forEach(one -> remove(object, text(one), () -> access.revoke(name, List.of(one))));
         quotas(Quota.Holder.role(name));
@@ -367,16 +358,16 @@ public final class Changes {
             throw file.error(object, "roles", "role " + unknown.get(0) + " is not defined; add it to roles");
         }
         if (!present.users.containsKey(name)) {
-            plan(Phase.ADD, new Change("add", object, "", 0, () -> access.addUser(name, List.of()), Optional.of(name)));
+            plan(Phase.ADD, new Change("add", object, "", () -> access.addUser(name, List.of()), Optional.of(name)));
         }
         quotas(Quota.Holder.user(name));
         Definitions.User before = before(name);
         for (String role : without(user.roles(), before.roles())) {
             Phase phase = mayHave(name, present.roles.getOrDefault(role, List.of())) ? Phase.ADD : Phase.JOIN;
-            plan(phase, "add", object, "role " + role, 0, () -> access.addRoles(name, List.of(role)));
+            plan(phase, "add", object, "role " + role, () -> access.addRoles(name, List.of(role)));
         }
         for (String role : without(before.roles(), user.roles())) {
-            plan(leaving(name), "remove", object, "role " + role, 0, () -> access.removeRoles(name, List.of(role)));
+            plan(leaving(name), "remove", object, "role " + role, () -> access.removeRoles(name, List.of(role)));
         }
         for (TokenSubject subject : without(user.subjects(), before.subjects())) {
             plan(
@@ -384,7 +375,6 @@ public final class Changes {
                     "add",
                     object,
                     text(subject),
-                    SUBJECTS_FORMAT,
                     () -> access.addTokenSubject(name, subject));
         }
     }
@@ -401,15 +391,14 @@ public final class Changes {
                         old == null ? "add" : "change",
                         holder.toString(),
                         detail,
-                        QUEUES_AND_QUOTAS_FORMAT,
                         () -> access.setQuota(quota));
             }
         }
         before.forEach((kind, quota) -> remove(holder.toString(), text(quota), () -> access.removeQuota(holder, kind)));
     }
 
-    private void plan(Phase phase, String action, String object, String detail, int logFormat, Runnable request) {
-        plan(phase, new Change(action, object, detail, logFormat, request, Optional.empty()));
+    private void plan(Phase phase, String action, String object, String detail, Runnable request) {
+        plan(phase, new Change(action, object, detail, request, Optional.empty()));
     }
 
     private void plan(Phase phase, Change change) {
@@ -417,7 +406,7 @@ public final class Changes {
     }
 
     private void remove(String object, String detail, Runnable request) {
-        plan(Phase.REMOVE, "remove", object, detail, 0, request);
+        plan(Phase.REMOVE, "remove", object, detail, request);
     }
 
     private static <T> List<T> without(Collection<T> items, Collection<T> others) {

@@ -20,10 +20,14 @@ import java.util.stream.Collectors;
 
 /** Writes the definitions of a cluster as a {@link DefinitionsFile}. Equal definitions give equal text. */
 public final class DefinitionsExport {
+    /** Keeps the file safe after a rollback, although this release ignores the key. */
+    private static final String HEADER =
+            "defaults: \"0.7\" # without this line, kvctl 0.8 would remove the bindings of services\n";
+
     private DefinitionsExport() {}
 
-    /** @param respectsOwners whether to omit the bindings of other users, which applying the file could take over */
-    public static String of(KvClient db, boolean respectsOwners) {
+    /** Omits the bindings of other users, which applying the file could take over. */
+    public static String of(KvClient db) {
         AccessStatus status = db.accessControl().status();
         Definitions all = Definitions.of(db, status.users() + status.roles() > 0);
         Map<String, List<QueueSpec>> sources =
@@ -32,7 +36,7 @@ public final class DefinitionsExport {
 
         all.owners
                 .values()
-                .removeIf(owner -> respectsOwners && owner.kind() == BindingOwner.Kind.USER && !owner.isCaller());
+                .removeIf(owner -> owner.kind() == BindingOwner.Kind.USER && !owner.isCaller());
         all.bindingsByQueue.values().forEach(bindings -> bindings.retainAll(all.owners.keySet()));
         all.bindingsByQueue.values().removeIf(List::isEmpty);
         Map<String, Object> file = new LinkedHashMap<>();
@@ -41,7 +45,7 @@ public final class DefinitionsExport {
         file.put("queues", section(all.queues, (name, queue) -> QueueEntry.stated(queue, queue.deadLetterQueue())));
         file.put("topics", section(all.topics, (name, unrouted) -> Map.of("unrouted", Syntax.word(unrouted))));
         file.put("bindings", section(all.bindingsByQueue, (name, bindings) -> bindings(bindings)));
-        StringBuilder text = new StringBuilder();
+        StringBuilder text = new StringBuilder(HEADER);
         write(file, "", text);
         return text.toString();
     }

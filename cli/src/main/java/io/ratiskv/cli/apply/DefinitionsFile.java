@@ -11,7 +11,6 @@ import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.Quota;
 import io.ratiskv.client.TokenSubject;
 import io.ratiskv.client.Unrouted;
-import io.ratiskv.client.internal.defaults.Defaults;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -46,10 +45,7 @@ public final class DefinitionsFile {
     private final Map<String, YamlMapping> entries = new HashMap<>();
     private final List<String> skipped = new ArrayList<>();
 
-    /** Whether the defaults of release 0.7 protect other users' bindings and disabled users. */
-    private boolean respectsOwners;
-
-    private String firstName = "";
+    private boolean hasContent;
 
     private DefinitionsFile() {}
 
@@ -64,7 +60,7 @@ public final class DefinitionsFile {
         return file.requireContent();
     }
 
-    /** Reads files as one. They must choose the same rules, and no two may define the same name. */
+    /** Reads files as one. No two may define the same name. */
     public static DefinitionsFile read(Map<String, Path> pathsByName) throws IOException {
         DefinitionsFile file = new DefinitionsFile();
         for (Map.Entry<String, Path> path : pathsByName.entrySet()) {
@@ -76,7 +72,7 @@ public final class DefinitionsFile {
     }
 
     private DefinitionsFile requireContent() {
-        if (firstName.isEmpty()) {
+        if (!hasContent) {
             throw empty(skipped.get(0));
         }
         return this;
@@ -98,10 +94,6 @@ public final class DefinitionsFile {
                 .toList();
     }
 
-    public boolean respectsOwners() {
-        return respectsOwners;
-    }
-
     private void add(String name, InputStream in) throws IOException {
         byte[] bytes = in.readNBytes(BYTES_MAX + 1);
         if (bytes.length > BYTES_MAX) {
@@ -120,17 +112,10 @@ public final class DefinitionsFile {
             return;
         }
         Node document = parsed.orElseThrow(() -> empty(name));
+        // The key defaults has no effect; see DefinitionsExport.HEADER.
         YamlMapping root = new YamlMapping(new Place(name, 1), "the file", document, "use 'kvctl user password'")
                 .allow("defaults", "roles", "users", "queues", "topics", "bindings");
-        boolean respects = root.apply(Defaults.parse(""), "defaults", root::text, Defaults::parse)
-                .selects(Defaults.Change.APPLY_RESPECTS_OWNERS, "defaults");
-        if (firstName.isEmpty()) {
-            firstName = name;
-            respectsOwners = respects;
-        } else if (respects != respectsOwners) {
-            throw new UsageException(
-                    firstName + " and " + name + " choose different rules; give all files the same value of defaults");
-        }
+        hasContent = true;
         section(root, "role", this::role);
         section(root, "user", this::user);
         section(root, "queue", this::queue);

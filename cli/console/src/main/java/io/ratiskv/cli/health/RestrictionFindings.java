@@ -189,7 +189,7 @@ public record RestrictionFindings(List<Finding> found, List<Finding> notExamined
                 new Rule<>(
                         job -> job.type() == Job.Type.OUTBOX && !TableSync.keepsRelayed(db, job.name()),
                         "no relayed rows are kept, so a restore of the store loses the messages since the restored point",
-                        "set keep-relayed, or 'defaults: 0.5'; see docs/develop/outbox.md"),
+                        "set keep-relayed above 0, and check that the relay can use its tables; see docs/develop/outbox.md"),
                 new Rule<>(
                         job -> job.duplicates() > 0,
                         "messages were dropped because their queue already had their message id",

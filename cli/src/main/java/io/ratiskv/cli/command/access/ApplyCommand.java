@@ -62,8 +62,7 @@ public final class ApplyCommand extends SessionCommand {
 
     @Option(
             names = "--prune",
-            description = "Also remove the users and roles that the files omit, and with defaults 0.7 the"
-                    + " administrators' bindings.")
+            description = "Also remove the users and roles that the files omit.")
     private boolean prune;
 
     @Override
@@ -77,10 +76,6 @@ public final class ApplyCommand extends SessionCommand {
             boolean byToken = session.access().tokenFile().isPresent();
             List<Changes.Change> changes =
                     Changes.of(file, db, BindingNotes.printedBy(session, db), prune, byToken, session.console()::note);
-            changes.stream()
-                    .filter(change -> change.logFormat() > 0)
-                    .max(Comparator.comparingInt(Changes.Change::logFormat))
-                    .ifPresent(change -> requireFormat(db, change));
             warnAboutCertificates(db, changes);
             warnAboutSubjects(db, file.subjects());
             if (dryRun) {
@@ -93,8 +88,7 @@ public final class ApplyCommand extends SessionCommand {
                     () -> Changes.of(file, db, db.accessControl(), prune, byToken, repeated -> {});
             make(changes, remaining);
             print(changes);
-            boolean matches = changes.isEmpty() || confirm(remaining);
-            return matches || !file.respectsOwners() ? ExitCode.OK : ExitCode.NO;
+            return changes.isEmpty() || confirm(remaining) ? ExitCode.OK : ExitCode.NO;
         }
     }
 
@@ -164,34 +158,6 @@ public final class ApplyCommand extends SessionCommand {
         if (!Files.isReadable(path) || Files.isDirectory(path)) {
             throw new UsageException("there is no readable file " + name);
         }
-    }
-
-    private void requireFormat(KvClient db, Changes.Change change) {
-        int needed = change.logFormat();
-        int used = logFormat(db, needed);
-        if (used > 0 && used < needed) {
-            // An idle cluster adopts a raised format only with its next log entry.
-            db.leases().revoke(db.leases().grantOnce(Duration.ofMinutes(1)));
-            used = Math.max(used, logFormat(db, needed));
-        }
-        String need = "'" + change + "' needs log format " + needed;
-        if (used == 0) {
-            session.console().note(need + ", which was not checked: no member has shown its metrics to this user");
-        } else if (used < needed) {
-            throw new ProtocolMismatchException(need + ", and the cluster uses format " + used
-                            + ", so nothing was changed; set raft.log-format=" + needed + " on every member")
-                    .initDetail(ErrorDetail.of(ErrorDetail.Kind.LOG_FORMAT, ""));
-        }
-    }
-
-    /** Returns a sufficient format that a member reports, or else the highest; 0 if none reports one. */
-    private static int logFormat(KvClient db, int sufficient) {
-        ToIntFunction<MetricsText> format =
-                one -> (int) one.value("ratiskv_raft_used_log_format").orElse(0);
-        return metrics(db, one -> format.applyAsInt(one) >= sufficient).stream()
-                .mapToInt(format)
-                .max()
-                .orElse(0);
     }
 
     /** Returns the metrics of the members that show them. It waits for no others once one member's are sufficient. */

@@ -784,32 +784,6 @@ class HttpApiIT {
     }
 
     @Test
-    void below_log_format_6_an_idempotency_key_is_accepted_for_creating_queues_and_bindings_but_not_for_deleting(
-            @TempDir Path directory) throws Exception {
-        try (EmbeddedMember earlier = EmbeddedMember.alone(directory.resolve("n1"))
-                        .upToFormat(5)
-                        .start()
-                        .awaitReady();
-                GatewayProcess itsGateway = GatewayProcess.start(earlier.endpoint(), directory)) {
-            RestClient old = api.at(itsGateway.url());
-
-            assertThat(old.call("PUT /v1/queues/mails?ifAbsent=true", "{}", KEY, "1")
-                            .status())
-                    .isEqualTo(201);
-            assertThat(old.call("PUT /v1/topics/events/bindings/mails", "", KEY, "2")
-                            .status())
-                    .isEqualTo(201);
-            assertThat(old.call("DELETE /v1/queues/mails", "", KEY, "3").problem())
-                    .startsWith("501 unsupported");
-            // These need an even newer format.
-            assertThat(old.call("POST /v1/counters/k", "{'delta': 1}").problem())
-                    .isEqualTo("501 unsupported");
-            assertThat(old.call("PUT /v1/keys/k", "{'value': '', 'ttl': 1}").problem())
-                    .isEqualTo("501 unsupported");
-        }
-    }
-
-    @Test
     void repeating_a_queue_change_with_the_same_idempotency_key_has_no_effect() {
         String queue = " /v1/queues/copied";
         String binding = " /v1/topics/copied/bindings/copied";

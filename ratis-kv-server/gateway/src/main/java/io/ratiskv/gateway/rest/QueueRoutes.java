@@ -23,7 +23,7 @@ final class QueueRoutes {
     static CompletableFuture<Reply> define(RestCall call) {
         QueueSpec spec = spec(call.text("queue"), call.body());
         boolean ifAbsent = call.flag("ifAbsent");
-        return call.idempotentChange(queues -> ifAbsent ? queues.declare(spec) : queues.define(spec))
+        return (ifAbsent ? call.queues().declare(spec) : call.queues().define(spec))
                 .thenApply(Reply::created);
     }
 
@@ -150,8 +150,7 @@ final class QueueRoutes {
         String pattern = call.textParameter("pattern").orElse(Binding.ALL);
         String topic = call.text("topic");
         String queue = call.text("queue");
-        return call.idempotentChange(queues ->
-                        pattern.equals(Binding.ALL) ? queues.bind(topic, queue) : queues.bind(topic, queue, pattern))
+        return call.queues().bind(topic, queue, pattern)
                 .thenApply(Reply::created);
     }
 

@@ -98,19 +98,6 @@ final class RestCall {
         return client().queues();
     }
 
-    /**
-     * Makes a change of queues that can be repeated without a further effect. Below log format 6, members refuse an
-     * idempotency key for it without applying it, and it is then made without the key.
-     */
-    <T> CompletableFuture<T> idempotentChange(Function<AsyncQueues, CompletableFuture<T>> change) {
-        AsyncQueues withoutKey = call.db().queues();
-        return change.apply(queues())
-                .exceptionallyCompose(failure ->
-                        idempotencyKey.isPresent() && Futures.cause(failure) instanceof ProtocolMismatchException
-                                ? change.apply(withoutKey)
-                                : CompletableFuture.failedFuture(failure));
-    }
-
     /** Returns a parameter of the path, which is never empty. */
     Bytes bytes(String name) {
         Bytes bytes = UrlText.bytes(name, Objects.requireNonNull(path.get(name), name));
