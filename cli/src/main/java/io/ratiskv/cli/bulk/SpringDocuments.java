@@ -123,9 +123,11 @@ final class SpringDocuments {
         Set<String> active = new LinkedHashSet<>();
         while (!pending.isEmpty()) {
             String profile = pending.remove().strip();
-            if (hasVariable(profile)) {
-                notes.add("warning: kvctl does not expand the profile " + profile + "; name it with --profile");
-            } else if (active.add(profile)) {
+            if (hasVariable(profile) && hasConditions()) {
+                throw new BadRowException("the profile '" + profile + "' has a variable, which kvctl does not expand:"
+                        + " write its value, or remove it and name the profile with --profile");
+            }
+            if (active.add(profile)) {
                 pending.addAll(list(common, GROUP + profile).orElse(List.of()));
             }
         }

@@ -65,6 +65,10 @@ final class TxnLexer {
             }
         } else if (c == '"') {
             quoted();
+        } else if (c == '\'') {
+            throw new TxnSyntaxException(
+                    line,
+                    "single quotes do not enclose a word; use double quotes, also around a word that begins with a single quote");
         } else {
             bare();
         }

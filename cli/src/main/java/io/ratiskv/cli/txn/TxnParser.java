@@ -13,7 +13,6 @@ import io.ratiskv.protocol.units.Units;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
 
 /**
  * Parses the transaction language of {@code kvctl txn}:
@@ -63,14 +62,6 @@ public final class TxnParser {
      */
     public static Txn parse(List<String> arguments) throws TxnSyntaxException {
         return read(TxnLexer.tokens(arguments));
-    }
-
-    /** Returns the first line with a word that begins with a single quote, which is an ordinary character here. */
-    public static OptionalInt lineWithSingleQuote(String text) throws TxnSyntaxException {
-        return TxnLexer.tokens(text).stream()
-                .filter(token -> token.text().startsWith("'"))
-                .mapToInt(Token::line)
-                .findFirst();
     }
 
     private static Txn read(List<Token> tokens) throws TxnSyntaxException {

@@ -227,6 +227,15 @@ final class RowsTest {
     }
 
     @Test
+    void a_variable_in_an_included_profile_is_refused_if_it_could_select_a_document() throws IOException {
+        String include = "spring.profiles.include: ${STAGE}\n---\n";
+        assertThatThrownBy(() -> profiled(SourceFormat.YAML, include + "spring.config.activate.on-profile: dev"))
+                .isInstanceOf(BadRowException.class)
+                .hasMessageContaining("name the profile with --profile");
+        assertThat(profiled(SourceFormat.YAML, include + "a: 1")).contains("a=1");
+    }
+
+    @Test
     void a_condition_that_cannot_be_evaluated_is_refused_unless_its_file_has_one_document() throws IOException {
         String on = "spring.config.activate.on-";
         Map<String, String> problems = Map.of(
@@ -251,7 +260,7 @@ final class RowsTest {
 
     @Test
     void the_profile_that_a_file_activates_for_developers_is_loaded_only_on_request() throws IOException {
-        for (String choice : List.of("active=dev", "active=${STAGE:dev}", "default=dev", "include=${EXTRA:}")) {
+        for (String choice : List.of("active=dev", "active=${STAGE:dev}", "default=dev")) {
             String setting = "spring.profiles." + choice;
             String file = setting + "\n#---\nspring.config.activate.on-profile=dev\na=1\n";
 

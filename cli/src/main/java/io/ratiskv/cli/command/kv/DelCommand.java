@@ -1,7 +1,5 @@
 package io.ratiskv.cli.command.kv;
 
-import static java.util.Objects.requireNonNull;
-
 import io.ratiskv.cli.command.common.EncodingOptions;
 import io.ratiskv.cli.command.common.KeySelection;
 import io.ratiskv.cli.command.common.SessionCommand;
@@ -12,14 +10,10 @@ import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.cli.session.UsageException;
 import io.ratiskv.client.Delete;
 import io.ratiskv.client.DeleteResult;
-import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KvClient;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "del",
@@ -44,47 +38,26 @@ public final class DelCommand extends SessionCommand {
     @Option(names = "--prev", description = "Print the deleted keys and values.")
     private boolean previous;
 
-    @Option(
-            names = "--range",
-            description = "Confirm that START and END are a range, not two keys. Without it, the range is deleted with"
-                    + " a warning.")
+    @Option(names = "--range", description = "Confirm that START and END are a range, not two keys. Required with END.")
     private boolean isConfirmedRange;
-
-    @Spec
-    private @Nullable CommandSpec spec;
 
     @Override
     public Integer call() {
         if (isConfirmedRange && !keys.hasEnd()) {
             throw new UsageException("--range needs START and END");
         }
-        Delete delete = Delete.of(keys.rangeToDelete(encoding));
         // Other tools read two arguments as two keys.
-        boolean warns = keys.hasEnd() && !isConfirmedRange;
-        try (KvClient db = session.connect()) {
-            StepwiseDelete steps = new StepwiseDelete(fences.on(db), session.console());
-            if (warns) {
-                warn(delete.range());
-            }
-            try {
-                DeleteResult result = steps.run(previous ? delete.returningPrevious() : delete);
-                show(result);
-                return result.deleted() > 0 ? ExitCode.OK : ExitCode.NO;
-            } finally {
-                if (warns && !steps.undoOptions().isEmpty()) {
-                    String undo = UndoCommand.commandFor(requireNonNull(spec), session, steps.undoOptions());
-                    session.console().note("  -> to restore the deleted keys: " + undo);
-                }
-            }
+        if (keys.hasEnd() && !isConfirmedRange) {
+            throw new UsageException("two arguments are a range, not two keys, so nothing was deleted; add --range to"
+                    + " delete every key from START (inclusive) to END (exclusive), or delete each key separately");
         }
-    }
-
-    private void warn(KeyRange range) {
-        session.console()
-                .note("kvctl: warning: deleting the range from "
-                        + encoding.encoding().encode(range.start())
-                        + " (inclusive) to " + encoding.encoding().encode(range.end())
-                        + " (exclusive), not two keys; --range omits this warning");
+        Delete delete = Delete.of(keys.rangeToDelete(encoding));
+        try (KvClient db = session.connect()) {
+            DeleteResult result = new StepwiseDelete(fences.on(db), session.console())
+                    .run(previous ? delete.returningPrevious() : delete);
+            show(result);
+            return result.deleted() > 0 ? ExitCode.OK : ExitCode.NO;
+        }
     }
 
     private void show(DeleteResult result) {

@@ -24,8 +24,6 @@ final class StepwiseDelete {
     private final Console console;
     private long deleted;
     private long revision;
-    private long firstRevision;
-    private long lastRevision;
 
     StepwiseDelete(Kv db, Console console) {
         this.db = db;
@@ -54,24 +52,9 @@ final class StepwiseDelete {
         return new DeleteResult(revision, deleted, List.of());
     }
 
-    /** Returns the options of {@code kvctl undo} that select what is known to be deleted, also after a failure. */
-    List<String> undoOptions() {
-        if (deleted == 0) {
-            return List.of();
-        }
-        // Other clients may have written between the steps.
-        return firstRevision == lastRevision
-                ? List.of("--revisions", Long.toString(lastRevision))
-                : List.of("--revisions", firstRevision + ".." + lastRevision, "--only-deletes");
-    }
-
     private DeleteResult step(Delete delete) {
         DeleteResult result = db.delete(delete);
-        if (result.deleted() > 0) {
-            firstRevision = deleted == 0 ? result.revision() : firstRevision;
-            lastRevision = result.revision();
-            deleted += result.deleted();
-        }
+        deleted += result.deleted();
         return result;
     }
 

@@ -110,12 +110,7 @@ public final class TxnCommand extends SessionCommand {
             if (words.size() > 1) {
                 return TxnParser.parse(words);
             }
-            String text = text();
-            TxnParser.lineWithSingleQuote(text)
-                    .ifPresent(line -> session.console()
-                            .note("kvctl: warning: line " + line + ": single quotes are part of a key or value here;"
-                                    + " only double quotes are removed"));
-            return TxnParser.parse(text);
+            return TxnParser.parse(text());
         } catch (TxnSyntaxException malformed) {
             throw new UsageException("the transaction is malformed: " + malformed.getMessage());
         }

@@ -29,7 +29,6 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.client.ProtectedRange;
-import io.ratiskv.client.ProtocolMismatchException;
 import io.ratiskv.client.RevisionTimes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -205,12 +204,7 @@ public final class UndoCommand extends SessionCommand {
         } else if (summary.revisions() > 0) {
             selected = List.of("--revisions", summary.first() + ".." + summary.last());
         }
-        return commandFor(requireNonNull(spec), session, selected);
-    }
-
-    /** Returns the command that undoes the selected changes, with the keys, encoding and cluster of a typed command. */
-    static String commandFor(CommandSpec command, Session session, List<String> selected) {
-        ParseResult typed = command.commandLine().getParseResult();
+        ParseResult typed = requireNonNull(spec).commandLine().getParseResult();
         List<String> keys = typed.matchedPositionals().stream()
                 .flatMap(parameter -> parameter.originalStringValues().stream())
                 .toList();
@@ -262,7 +256,9 @@ public final class UndoCommand extends SessionCommand {
             this.fenced = fences.on(db);
             this.keys = keys;
             this.report = report;
-            this.times = source.isEmpty() || overwrite || named != null ? readTimes(db) : Optional.empty();
+            this.times = source.isEmpty() || overwrite || named != null
+                    ? Optional.of(db.admin().revisionTimes())
+                    : Optional.empty();
             this.window = since == null ? named : UndoWindow.ofTimes(since, until, times.orElseThrow());
             this.revision = PlanWriter.latestRevision(db, keys);
             if (window != null && window.last() > revision) {
@@ -391,18 +387,6 @@ public final class UndoCommand extends SessionCommand {
                         "to finish, run: " + exactCommand(summary),
                         failed);
             }
-        }
-    }
-
-    private Optional<RevisionTimes> readTimes(KvClient db) {
-        try {
-            return Optional.of(db.admin().revisionTimes());
-        } catch (ProtocolMismatchException tooOld) {
-            if (since != null) {
-                throw new ProtocolMismatchException(
-                        "--since cannot be used, but --revisions can: " + tooOld.getMessage());
-            }
-            return Optional.empty(); // The revisions are shown without times.
         }
     }
 }

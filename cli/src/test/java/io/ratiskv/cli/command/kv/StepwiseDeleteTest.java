@@ -51,17 +51,6 @@ final class StepwiseDeleteTest {
     }
 
     @Test
-    void undoing_a_delete_in_steps_selects_only_the_deletions_of_all_its_revisions() {
-        db.store().deletesAtMost(7);
-        long before = db.put("other", "y").revision();
-        StepwiseDelete steps = new StepwiseDelete(db, console);
-
-        long last = steps.run(Delete.prefix("job/")).revision();
-
-        assertThat(steps.undoOptions()).containsExactly("--revisions", (before + 1) + ".." + last, "--only-deletes");
-    }
-
-    @Test
     void the_step_size_grows_again_after_large_values() {
         int dense = 8;
         int many = 3_000;
