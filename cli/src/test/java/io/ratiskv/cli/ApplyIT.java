@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.cli.apply.Changes;
 import io.ratiskv.cli.apply.DefinitionsExport;
@@ -212,7 +211,8 @@ final class ApplyIT {
         Path home = Files.createDirectory(directory.resolve("open"));
         RealKvctl open = new RealKvctl(home);
         Files.writeString(home.resolve("f"), "queues: {q: {}}\ntopics: {t: {unrouted: refuse}}");
-        try (EmbeddedMember unsecured = EmbeddedMember.alone(home.resolve("data")).start().awaitReady()) {
+        try (EmbeddedMember unsecured =
+                EmbeddedMember.alone(home.resolve("data")).start().awaitReady()) {
             String endpoints = "--endpoints=" + unsecured.endpoint();
             open.here("apply", "f", endpoints).expect(0);
             assertThat(open.here("export", endpoints).expect(0).out()).contains("queues:\n  q: {}\ntopics:");

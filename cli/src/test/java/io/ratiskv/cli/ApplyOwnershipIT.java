@@ -182,7 +182,8 @@ final class ApplyOwnershipIT {
         // A retired team keeps its entry in bindings, which removes the administrators' bindings of its queue.
         for (QueueInfo queue : db.queues().list()) {
             if (release.teams().stream().noneMatch(team -> team.name().equals(queue.name()))) {
-                command.add(write(queue.name() + ".yaml", "bindings: {" + queue.name() + ": {}}").toString());
+                command.add(write(queue.name() + ".yaml", "bindings: {" + queue.name() + ": {}}")
+                        .toString());
             }
         }
         kvctl.here(command.toArray(String[]::new)).expect(0);
@@ -270,10 +271,8 @@ final class ApplyOwnershipIT {
     void files_that_conflict_change_nothing() throws IOException {
         Set<Object> before = grants();
 
-        assertThat(apply("roles: {service: {}}", "platform.yaml")
-                        .expect(2)
-                        .err())
-                .contains("platform.yaml, line 2: role service appears twice, first in access.yaml, line 2");
+        assertThat(apply("roles: {service: {}}", "platform.yaml").expect(2).err())
+                .contains("platform.yaml, line 1: role service appears twice, first in access.yaml, line 1");
         assertThat(grants()).isEqualTo(before);
     }
 
@@ -287,7 +286,8 @@ final class ApplyOwnershipIT {
     }
 
     @Example
-    void an_export_omits_the_bindings_of_services_and_has_the_key_with_which_release_0_8_keeps_them() throws IOException {
+    void an_export_omits_the_bindings_of_services_and_has_the_key_with_which_release_0_8_keeps_them()
+            throws IOException {
         bind(service, "a", "declared");
         bind(db, "a", "applied");
 

@@ -154,7 +154,10 @@ final class MetricsPortTest {
 
         @Override
         public Admin admin() {
-            return only(Admin.class, "figures", ignored -> new MemberFigures(status, onClientPort.get(), List.of()));
+            return only(
+                    Admin.class,
+                    "figures",
+                    ignored -> new MemberFigures(status, onClientPort.get(), List.of(), List.of()));
         }
     }
 }

@@ -44,7 +44,6 @@ final class OrdinaryFilesTest {
         DefinitionsFile file = DefinitionsFile.read(Map.of("a.yaml", comments, "b.yaml", queues));
 
         assertThat(file.skipped()).containsExactly("a.yaml");
-        
     }
 
     @Test

@@ -39,8 +39,8 @@ final class TwoClustersTest {
     @ParameterizedTest
     @ValueSource(strings = {"status", "check", "member list"})
     void a_command_fails_if_the_endpoints_have_different_histories(String command) {
-        member("h:1", new History("aaaa", List.of(), false));
-        member("h:2", new History("bbbb", List.of(), false));
+        member("h:1", new History("aaaa", List.of(), false, History.Acceptance.ACCEPTED));
+        member("h:2", new History("bbbb", List.of(), false, History.Acceptance.ACCEPTED));
 
         assertThat(kvctl(command)).isEqualTo(1);
         assertThat(err.toString(UTF_8)).contains("two clusters have one name (history aaaa on n1; history bbbb on n1)");
@@ -48,7 +48,10 @@ final class TwoClustersTest {
 
     @Test
     void status_fails_if_a_member_has_met_another_history() {
-        member("h:1", new History("aaaa", List.of(), false), new OtherHistory("n2", "bbbb"));
+        member(
+                "h:1",
+                new History("aaaa", List.of(), false, History.Acceptance.ACCEPTED),
+                new OtherHistory("n2", "bbbb"));
 
         assertThat(kvctl("status -o json")).isEqualTo(1);
         assertThat(out.toString(UTF_8)).contains("\"twoClusters\":true");
@@ -57,7 +60,7 @@ final class TwoClustersTest {
 
     @Test
     void a_member_without_a_history_is_no_second_cluster() {
-        member("h:1", new History("aaaa", List.of(), true));
+        member("h:1", new History("aaaa", List.of(), true, History.Acceptance.ACCEPTED));
         member("h:2", History.UNKNOWN);
 
         assertThat(kvctl("status")).isZero();
@@ -67,7 +70,7 @@ final class TwoClustersTest {
     void status_shows_the_history_and_its_gaps() {
         History.Gap gap = new History.Gap(
                 "aaaa", "shop", 17, Optional.of(Instant.EPOCH), Optional.of(Instant.ofEpochSecond(60)), 0);
-        member("h:1", new History("bbbb", List.of(gap), false));
+        member("h:1", new History("bbbb", List.of(gap), false, History.Acceptance.ACCEPTED));
 
         assertThat(kvctl("status")).isZero();
         assertThat(out.toString(UTF_8).lines().map(String::strip))

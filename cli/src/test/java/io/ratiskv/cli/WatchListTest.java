@@ -7,6 +7,7 @@ import io.ratiskv.cli.session.Console;
 import io.ratiskv.client.Admin;
 import io.ratiskv.client.AsyncAdmin;
 import io.ratiskv.client.AsyncKvClient;
+import io.ratiskv.client.History;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.MemberRole;
 import io.ratiskv.client.MemberSpace;
@@ -18,6 +19,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,7 +71,11 @@ final class WatchListTest {
                     Duration.ZERO,
                     List.of(),
                     List.of(),
-                    new MemberSpace(MemberSpace.Level.ROOMY, MemberSpace.Level.ROOMY, 0, 0, 0, 0));
+                    new MemberSpace(MemberSpace.Level.ROOMY, MemberSpace.Level.ROOMY, 0, 0, 0, 0),
+                    OptionalLong.empty(),
+                    List.of(),
+                    History.UNKNOWN,
+                    List.of());
         }
     }
 

@@ -58,35 +58,12 @@ public abstract class AbstractTransaction implements Transaction {
     /** Creates a transaction that has neither read nor written. */
     protected AbstractTransaction() {}
 
-    /** Reads the store. The first request has revision 0, and the later ones have the revision of its result. */
-    protected abstract RangeResult readStore(Range range);
-
-    /** Like {@link #readStore} for one or more ranges, at one revision. By default, it reads them in turn. */
-    protected List<RangeResult> readStoreTogether(List<Range> ranges) {
-        List<RangeResult> results = new ArrayList<>();
-        for (Range range : ranges) {
-            results.add(readStore(
-                    results.isEmpty() ? range : range.atRevision(results.get(0).revision())));
-        }
-        return results;
-    }
-
-    /**
-     * Returns whether started reads may complete later, on any thread; the subclass then calls
-     * {@link #awaitStartedReads} before it commits. By default, they complete at once.
-     */
-    protected boolean defersStartedReads() {
-        return false;
-    }
-
-    /** Returns whether {@link #bufferedWrites} may delete ranges. By default, their keys are read and deleted. */
-    protected boolean commitsRangeDeletes() {
-        return false;
-    }
+    /** Reads ranges at one revision. The first request has revision 0, and later ones have that of its result. */
+    protected abstract List<RangeResult> readStoreTogether(List<Range> ranges);
 
     /**
      * Waits for the started reads and their callbacks, and returns false on a timeout or an interrupt. Throws the
-     * exception of one that the application has neither joined nor handled.
+     * exception of one that the application has neither joined nor handled. A subclass calls this before it commits.
      */
     protected final boolean awaitStartedReads(Duration timeout) {
         return awaitStartedReads(timeout, null);
@@ -165,9 +142,7 @@ public abstract class AbstractTransaction implements Transaction {
     }
 
     private <T> CompletableFuture<T> start(Read<T> read) {
-        return defersStartedReads()
-                ? started.start(read.fetches(), read.result())
-                : CompletableFuture.supplyAsync(read.result(), Runnable::run);
+        return started.start(read.fetches(), read.result());
     }
 
     @Override
@@ -231,10 +206,8 @@ public abstract class AbstractTransaction implements Transaction {
         underTransactionLock(() -> {
             if (keys.isSingleKey()) {
                 delete(keys.start());
-            } else if (commitsRangeDeletes()) {
-                bufferDelete(keys);
             } else {
-                Transaction.super.deleteRange(keys);
+                bufferDelete(keys);
             }
         });
     }

@@ -21,9 +21,7 @@ public interface AccessControl {
      * Returns a view that tells the listener which topic bindings each of its changes has affected, on the calling
      * thread. Without a listener, the client logs a warning for each binding that a change has deleted.
      */
-    default AccessControl reportingBindings(Consumer<AffectedBindings> listener) {
-        return this;
-    }
+    AccessControl reportingBindings(Consumer<AffectedBindings> listener);
 
     /** Returns the state of access control and the identity of this client. */
     AccessStatus status();
@@ -33,11 +31,9 @@ public interface AccessControl {
      * Asking needs no permission and is not audited, so a program can choose its requests without being denied. A
      * client that is no user has every grant except {@code ADMIN} until roles are enforced.
      *
-     * @return empty if the leader runs release 0.7 or older
+     * @return empty if the leader does not report grants
      */
-    default Optional<Boolean> isGranted(Grant wanted) {
-        return Optional.empty();
-    }
+    Optional<Boolean> isGranted(Grant wanted);
 
     /**
      * Returns the requests that the member at {@code endpoint} ({@code host:port}) would have denied if roles were
@@ -75,42 +71,30 @@ public interface AccessControl {
 
     /**
      * Like {@link #setPassword}, but the current password and its tokens stay valid until {@link
-     * #discardRetainedPassword}. A user has at most one retained password. Requires log format 7.
+     * #discardRetainedPassword}. A user has at most one retained password.
      */
-    default void setPasswordRetainingCurrent(String user, String password) {
-        throw new UnsupportedOperationException("setPasswordRetainingCurrent");
-    }
+    void setPasswordRetainingCurrent(String user, String password);
 
     /** Invalidates a user's retained password and its tokens, and closes the connections that have used it. */
-    default void discardRetainedPassword(String user) {
-        throw new UnsupportedOperationException("discardRetainedPassword");
-    }
+    void discardRetainedPassword(String user);
 
     /** Returns the retained passwords, sorted by user, and asks every member about their use. */
-    default List<RetainedPassword> retainedPasswords() {
-        return List.of();
-    }
+    List<RetainedPassword> retainedPasswords();
 
     /** Removes a user's password, so that the user can authenticate only with a certificate. */
     void removePassword(String user);
 
     /**
      * Lets the signed tokens of a subject log in as this user. A subject belongs to at most one user, and a user has at
-     * most 100 subjects. Adding a subject again has no effect. Requires log format 8.
+     * most 100 subjects. Adding a subject again has no effect.
      */
-    default void addTokenSubject(String user, TokenSubject subject) {
-        throw new UnsupportedOperationException("addTokenSubject");
-    }
+    void addTokenSubject(String user, TokenSubject subject);
 
     /** Removes a subject from its user, and closes the connections that have logged in with its tokens. */
-    default void removeTokenSubject(String user, TokenSubject subject) {
-        throw new UnsupportedOperationException("removeTokenSubject");
-    }
+    void removeTokenSubject(String user, TokenSubject subject);
 
     /** Returns the token subjects of the users who have any, sorted by user. */
-    default Map<String, List<TokenSubject>> tokenSubjects() {
-        return Map.of();
-    }
+    Map<String, List<TokenSubject>> tokenSubjects();
 
     /** Assigns roles to a user. */
     void addRoles(String user, Collection<String> roles);
@@ -159,18 +143,14 @@ public interface AccessControl {
      *
      * @param fingerprint as in {@link RevokedCertificate}
      */
-    default void revokeFingerprint(Bytes fingerprint) {
-        throw new UnsupportedOperationException("revokeFingerprint");
-    }
+    void revokeFingerprint(Bytes fingerprint);
 
     /** Like {@link #reinstateCertificate}, by fingerprint. */
-    default void reinstateFingerprint(Bytes fingerprint) {
-        throw new UnsupportedOperationException("reinstateFingerprint");
-    }
+    void reinstateFingerprint(Bytes fingerprint);
 
     /**
      * Revokes all certificates with this user name that were issued until now, by the later of this client's and the
-     * leader's clock, and closes their connections. The user need not exist. Requires log format 7.
+     * leader's clock, and closes their connections. The user need not exist.
      *
      * <p>{@code kvctl} records the time of issue in a certificate. Any other certificate counts as issued at the start of
      * its validity, so a backdated replacement works only after another call that has it in {@code except}.
@@ -178,19 +158,13 @@ public interface AccessControl {
      * @param except at most 100 certificates that stay valid; they replace the exceptions of an earlier call
      * @param clockSkew how far the issuer's clock may be ahead of this client's; it is added to the time
      */
-    default UserRevocation revokeCertificatesOf(String user, Collection<X509Certificate> except, Duration clockSkew) {
-        throw new UnsupportedOperationException("revokeCertificatesOf");
-    }
+    UserRevocation revokeCertificatesOf(String user, Collection<X509Certificate> except, Duration clockSkew);
 
     /** Removes the {@link UserRevocation} of a name. Certificates that were revoked individually stay revoked. */
-    default void reinstateCertificatesOf(String user) {
-        throw new UnsupportedOperationException("reinstateCertificatesOf");
-    }
+    void reinstateCertificatesOf(String user);
 
     /** Returns the names whose certificates were revoked or whose user was removed, sorted by name. */
-    default List<UserRevocation> userRevocations() {
-        return List.of();
-    }
+    List<UserRevocation> userRevocations();
 
     /** Reinstates a certificate that was revoked by mistake. */
     void reinstateCertificate(X509Certificate certificate);
@@ -199,29 +173,19 @@ public interface AccessControl {
     List<RevokedCertificate> revokedCertificates();
 
     /**
-     * Sets a quota, replacing the holder's quota for the same resource. Requires log format 5.
-     *
-     * @throws UnsupportedOperationException if the implementation does not support quotas
+     * Sets a quota, replacing the holder's quota for the same resource.
      */
-    default void setQuota(Quota quota) {
-        throw new UnsupportedOperationException("setQuota");
-    }
+    void setQuota(Quota quota);
 
     /** Removes a quota, if the holder has one for this resource. */
-    default void removeQuota(Quota.Holder holder, Quota.Resource resource) {
-        throw new UnsupportedOperationException("removeQuota");
-    }
+    void removeQuota(Quota.Holder holder, Quota.Resource resource);
 
     /**
      * Returns the quotas that apply to the caller, or all quotas if the caller has {@link Grant.Verb#OBSERVE}. Requires
      * no other grant.
      */
-    default List<QuotaUsage> quotas() {
-        throw new UnsupportedOperationException("quotas");
-    }
+    List<QuotaUsage> quotas();
 
     /** Returns the API that identifies the callers of a gateway. Keep the object: it caches password hashes. */
-    default Credentials credentials() {
-        throw new UnsupportedOperationException("credentials");
-    }
+    Credentials credentials();
 }

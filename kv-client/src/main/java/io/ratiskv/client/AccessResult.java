@@ -4,14 +4,9 @@ package io.ratiskv.client;
  * The result of a change to users, roles or the enforcement mode. Such a change creates no store revision.
  *
  * @param accessRevision see {@link AccessStatus#revision}
- * @param affected empty if the result is that of a retry, or comes from a member of release 0.4
+ * @param affected empty if the result is that of a retry
  */
 public record AccessResult(long accessRevision, AffectedBindings affected) implements WriteResult {
-    /** Creates the result of a change that has affected no binding. */
-    public AccessResult(long accessRevision) {
-        this(accessRevision, AffectedBindings.NONE);
-    }
-
     /** Returns 0, because the change creates no store revision. */
     @Override
     public long revision() {

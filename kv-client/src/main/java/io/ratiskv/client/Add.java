@@ -10,7 +10,7 @@ import java.util.Optional;
  * Instances are immutable; the methods return modified copies.
  *
  * <p>The value is a {@code long} as decimal ASCII text. An absent key counts as 0, and an existing one keeps its lease
- * or expiry. An add needs log format 7, and the permissions to read and to write the key. If it is rejected, nothing of
+ * or expiry. An add needs the permissions to read and to write the key. If it is rejected, nothing of
  * its transaction is applied.
  *
  * <pre>{@code
@@ -76,8 +76,6 @@ public record Add(Bytes key, long delta, long min, long max, Optional<Duration> 
      *
      * <p>A transaction does not know the sum before its commit, so it cannot read, put or delete the key after this add.
      * Use {@link #atMost} there.
-     *
-     * <p>Needs log format 8; below it, the write fails with {@link ProtocolMismatchException}.
      */
     public Add withWindow(Duration length) {
         return new Add(key, delta, min, max, Optional.of(length), true);

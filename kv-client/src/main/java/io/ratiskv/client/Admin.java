@@ -21,13 +21,8 @@ public interface Admin {
 
     /**
      * Returns when the revisions of the retained history were written. Any authenticated user may call it.
-     *
-     * @throws ProtocolMismatchException if the member runs a version that does not record these times
-     * @throws UnsupportedOperationException if the implementation does not keep history
      */
-    default RevisionTimes revisionTimes() {
-        throw new UnsupportedOperationException("revisionTimes");
-    }
+    RevisionTimes revisionTimes();
 
     /**
      * Returns the status of the member at {@code endpoint} ({@code host:port}). The call does not fail over to another
@@ -37,12 +32,8 @@ public interface Admin {
 
     /**
      * Returns the status and metrics of the member at {@code endpoint}. Requires the {@link Grant.Verb#OBSERVE} grant.
-     *
-     * @throws UnsupportedOperationException if the implementation does not support metrics
      */
-    default MemberFigures figures(String endpoint) {
-        throw new UnsupportedOperationException("figures");
-    }
+    MemberFigures figures(String endpoint);
 
     /**
      * Returns the members of the cluster. The read is linearizable: it reflects every change that was acknowledged
@@ -54,33 +45,21 @@ public interface Admin {
     /**
      * Returns the cluster id. A cluster that was restored from a backup has a different id than the original. Any
      * member can serve this call.
-     *
-     * @throws UnsupportedOperationException if the implementation does not know the cluster id
      */
-    default String clusterId() {
-        throw new UnsupportedOperationException("clusterId");
-    }
+    String clusterId();
 
     /**
-     * Returns the id and the gaps of the cluster's history; {@link History#UNKNOWN} from a member of release 0.4. Like
+     * Returns the id and the gaps of the cluster's history. Like
      * {@link #members}, this requires a majority.
-     *
-     * @throws UnsupportedOperationException if the implementation does not know its history
      */
-    default History history() {
-        throw new UnsupportedOperationException("history");
-    }
+    History history();
 
     /**
      * Records that the effects of the latest restore have been checked, and ends the pause that it may have begun. Does
-     * nothing if no restore is {@linkplain History#acceptance pending}. Needs log format 7, and the permission to
+     * nothing if no restore is {@linkplain History#acceptance pending}. Needs the permission to
      * operate the cluster.
-     *
-     * @throws UnsupportedOperationException if the implementation does not know its history
      */
-    default void acceptRestore() {
-        throw new UnsupportedOperationException("acceptRestore");
-    }
+    void acceptRestore();
 
     /** Returns the state hash of the member at {@code endpoint}. */
     StateHash hash(String endpoint);
@@ -118,33 +97,20 @@ public interface Admin {
      * Like {@link #backup(Path, String, Consumer)}, and then runs the check on the calling thread. The member's metric
      * of the last backup advances only if the check returns.
      */
-    default Backup backup(Path file, String endpoint, Consumer<BackupProgress> progress, BackupCheck check)
-            throws IOException {
-        Backup backup = backup(file, endpoint, progress);
-        check.accept(backup);
-        return backup;
-    }
+    Backup backup(Path file, String endpoint, Consumer<BackupProgress> progress, BackupCheck check) throws IOException;
 
     /**
      * Like {@link #backup(Path, String, Consumer)}, but writes to a stream, which it does not close. After a failure,
      * the stream holds an incomplete backup, which cannot be resumed and which a restore rejects.
      *
      * @param endpoint empty for a follower, if one responds
-     * @throws UnsupportedOperationException if the implementation has no backups
      */
-    default Backup streamBackup(OutputStream out, String endpoint, Consumer<BackupProgress> progress)
-            throws IOException {
-        throw new UnsupportedOperationException("streamBackup");
-    }
+    Backup streamBackup(OutputStream out, String endpoint, Consumer<BackupProgress> progress) throws IOException;
 
     /**
      * Returns the requests that a continuous archive is made from.
-     *
-     * @throws UnsupportedOperationException if the implementation has no log
      */
-    default ArchiveSource archiveSource() {
-        throw new UnsupportedOperationException("archiveSource");
-    }
+    ArchiveSource archiveSource();
 
     /**
      * Returns the watches of the member at {@code endpoint}: as many as fit into one response, and the number omitted.
@@ -156,12 +122,8 @@ public interface Admin {
      * {@link Grant.Verb#ADMIN} grant.
      *
      * @param limit the maximum number of sessions, from 1 to 1,000
-     * @throws ProtocolMismatchException if the member runs a version that does not list sessions
-     * @throws UnsupportedOperationException if the implementation has no sessions
      */
-    default List<SessionInfo> sessions(int limit) {
-        throw new UnsupportedOperationException("sessions");
-    }
+    List<SessionInfo> sessions(int limit);
 
     /**
      * Closes a session and discards its stored responses. No write is applied twice: those whose responses its client
@@ -173,11 +135,8 @@ public interface Admin {
      * {@link UnavailableException} with the outcome {@code UNKNOWN}.
      *
      * @return false if there is no such session, or the caller may not use it
-     * @throws UnsupportedOperationException if the implementation has no sessions
      */
-    default boolean closeSession(long id) {
-        throw new UnsupportedOperationException("closeSession");
-    }
+    boolean closeSession(long id);
 
     /**
      * Protects a key range, so that every put and delete in it requires a {@link Fence}.

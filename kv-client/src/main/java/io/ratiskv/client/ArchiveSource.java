@@ -27,8 +27,7 @@ public interface ArchiveSource {
     void archived(String endpoint, String archiveId, long index);
 
     /**
-     * Returns the ids of the archives for which the member at {@code endpoint} keeps its log. A member of release 0.3
-     * reports none.
+     * Returns the ids of the archives for which the member at {@code endpoint} keeps its log.
      */
     default List<String> archives(String endpoint) {
         return List.of();

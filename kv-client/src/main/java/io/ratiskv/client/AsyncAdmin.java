@@ -13,17 +13,13 @@ public interface AsyncAdmin {
     CompletableFuture<MemberStatus> status(String endpoint);
 
     /** See {@link Admin#figures}. */
-    default CompletableFuture<MemberFigures> figures(String endpoint) {
-        throw new UnsupportedOperationException("figures");
-    }
+    CompletableFuture<MemberFigures> figures(String endpoint);
 
     /** See {@link Admin#members}. */
     CompletableFuture<List<Member>> members();
 
     /** See {@link Admin#history}. */
-    default CompletableFuture<History> history() {
-        throw new UnsupportedOperationException("history");
-    }
+    CompletableFuture<History> history();
 
     /** See {@link Admin#hash}. */
     CompletableFuture<StateHash> hash(String endpoint);

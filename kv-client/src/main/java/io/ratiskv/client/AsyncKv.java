@@ -5,7 +5,6 @@ import io.ratiskv.client.internal.local.CompareAndSet;
 import io.ratiskv.client.internal.local.LabeledBody;
 import io.ratiskv.client.internal.local.ManyReads;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -88,25 +87,13 @@ public interface AsyncKv {
     }
 
     /** See {@link Kv#ranges}. */
-    default CompletableFuture<List<RangeResult>> ranges(List<Range> ranges) {
-        ManyReads.requireOneSnapshot(ranges);
-        List<RangeResult> results = new ArrayList<>();
-        CompletableFuture<?> last = CompletableFuture.completedFuture(results);
-        for (Range range : ranges) {
-            last = last.thenCompose(done -> range(ManyReads.following(results, range)))
-                    .thenAccept(results::add);
-        }
-        return last.thenApply(done -> List.copyOf(results));
-    }
+    CompletableFuture<List<RangeResult>> ranges(List<Range> ranges);
 
     /**
      * Like {@link #ranges}, but makes one request, and returns the results of the leading ranges that it has served:
      * that of the first range, and up to about 1 MiB in all. A caller can thus limit its memory for a long list.
      */
-    default CompletableFuture<List<RangeResult>> leadingRanges(List<Range> ranges) {
-        ManyReads.requireOneSnapshot(ranges);
-        return ranges(ranges.subList(0, Math.min(1, ranges.size())));
-    }
+    CompletableFuture<List<RangeResult>> leadingRanges(List<Range> ranges);
 
     /** See {@link Kv#range}. */
     CompletableFuture<RangeResult> range(Range range);
@@ -145,13 +132,11 @@ public interface AsyncKv {
      * <p>For 10 minutes after the transaction has run, an equal transaction with this key returns the first result, and
      * a different one fails with an {@link InvalidArgumentException} for the field {@code txn.idempotency_key}. A
      * transaction that fails with an exception and is not applied does not use up the key. The result may have at most
-     * 16 KiB. Needs log format 5.
+     * 16 KiB.
      *
      * @param idempotencyKey 1 to 255 bytes
      */
-    default CompletableFuture<TxnResult> txn(Txn txn, String idempotencyKey) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not support idempotency keys");
-    }
+    CompletableFuture<TxnResult> txn(Txn txn, String idempotencyKey);
 
     /** See {@link Kv#compareAndSet(Bytes, long, Bytes)}. */
     default CompletableFuture<CasResult> compareAndSet(Bytes key, long modRevision, Bytes value) {

@@ -12,21 +12,17 @@ public interface AsyncKvClient extends AsyncKv {
     AsyncLeases leases();
 
     /** See {@link KvClient#queues}. */
-    default AsyncQueues queues() {
-        throw new UnsupportedOperationException("queues");
-    }
+    AsyncQueues queues();
 
     /**
      * Returns a view for one write that takes effect at most once, whichever clients of the same user send it with this
      * key. It follows the rules of {@link #txn(Txn, String)}, and reads and renewals of leases are unaffected.
      *
      * <p>The write may be a transaction, a change of a queue, a binding or a protected range, or the detached grant
-     * or the revocation of a lease. Any other throws {@link InvalidArgumentException}. All but transactions
-     * need log format 6, and their repetitions can still be refused for lack of space or of a permission.
+     * or the revocation of a lease. Any other throws {@link InvalidArgumentException}. Except for transactions, a
+     * repetition can still be refused for lack of space or of a permission.
      */
-    default AsyncKvClient withIdempotencyKey(String idempotencyKey) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not support idempotency keys");
-    }
+    AsyncKvClient withIdempotencyKey(String idempotencyKey);
 
     /** See {@link KvClient#resolve}. */
     CompletableFuture<Resolution> resolve(RequestId requestId);

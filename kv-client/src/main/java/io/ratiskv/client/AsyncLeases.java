@@ -19,10 +19,7 @@ public interface AsyncLeases {
     CompletableFuture<Long> grantOnce(Duration ttl, long id);
 
     /** See {@link Leases#grantDetached}. */
-    default CompletableFuture<Long> grantDetached(Duration ttl, long id) {
-        throw new UnsupportedOperationException(
-                "detached leases are not supported by " + getClass().getName());
-    }
+    CompletableFuture<Long> grantDetached(Duration ttl, long id);
 
     /** See {@link Leases#keepAlive}. */
     CompletableFuture<Duration> keepAlive(long id);

@@ -12,10 +12,7 @@ public interface AsyncQueues {
     CompletableFuture<Boolean> define(QueueSpec queue);
 
     /** See {@link Queues#declare}. */
-    default CompletableFuture<Boolean> declare(QueueSpec queue) {
-        return find(queue.name())
-                .thenCompose(found -> found.isPresent() ? CompletableFuture.completedFuture(false) : define(queue));
-    }
+    CompletableFuture<Boolean> declare(QueueSpec queue);
 
     /** See {@link Queues#find}. */
     CompletableFuture<Optional<QueueInfo>> find(String queue);
@@ -35,9 +32,7 @@ public interface AsyncQueues {
      * @param after empty to start with the first
      * @param limit from 1 to 1,000; fewer are returned only at the end
      */
-    default CompletableFuture<List<QueueInfo>> list(String after, int limit) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not support pages of queues");
-    }
+    CompletableFuture<List<QueueInfo>> list(String after, int limit);
 
     /** See {@link Queues#pause}. */
     CompletableFuture<Void> pause(String queue);
@@ -64,35 +59,25 @@ public interface AsyncQueues {
     CompletableFuture<Long> deleteWithMessages(String queue);
 
     /** See {@link Queues#deleteWithDeadLetterQueue}. */
-    default CompletableFuture<Long> deleteWithDeadLetterQueue(String queue, boolean withMessages) {
-        throw new UnsupportedOperationException("deleteWithDeadLetterQueue");
-    }
+    CompletableFuture<Long> deleteWithDeadLetterQueue(String queue, boolean withMessages);
 
     /** See {@link Queues#bind(String, String)}. */
     CompletableFuture<Boolean> bind(String topic, String queue);
 
     /** See {@link Queues#bind(String, String, String)}. */
-    default CompletableFuture<Boolean> bind(String topic, String queue, String pattern) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not support patterns");
-    }
+    CompletableFuture<Boolean> bind(String topic, String queue, String pattern);
 
     /** See {@link Queues#unbind(String, String)}. */
     CompletableFuture<Void> unbind(String topic, String queue);
 
     /** See {@link Queues#defineTopic}. */
-    default CompletableFuture<Void> defineTopic(String topic, Unrouted unrouted) {
-        throw new UnsupportedOperationException("defineTopic");
-    }
+    CompletableFuture<Void> defineTopic(String topic, Unrouted unrouted);
 
     /** See {@link Queues#unbind(String, String, String)}. */
-    default CompletableFuture<Void> unbind(String topic, String queue, String pattern) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not support patterns");
-    }
+    CompletableFuture<Void> unbind(String topic, String queue, String pattern);
 
     /** See {@link Queues#bindings}. */
-    default CompletableFuture<List<Binding>> bindings() {
-        return topics().thenApply(Binding::ofAll);
-    }
+    CompletableFuture<List<Binding>> bindings();
 
     /** See {@link Queues#topics}. */
     CompletableFuture<Map<String, List<String>>> topics();
@@ -103,7 +88,7 @@ public interface AsyncQueues {
     /**
      * Takes the messages that are deliverable now, without registering a consumer; the result is empty if there are
      * none. It is for proxies whose callers keep no connection. The deliveries do not end with this client: any client
-     * can settle them with a {@link Settlement} of their token, which cannot be guessed. Needs log format 5.
+     * can settle them with a {@link Settlement} of their token, which cannot be guessed.
      *
      * <p>If the call fails or is cancelled, the client tries to release the messages. Registered consumers that have
      * capacity are served first.
@@ -111,9 +96,7 @@ public interface AsyncQueues {
      * @param max 1 to 100. Several messages have at most 1 MiB together, and one that has failed comes alone
      * @param timeout after which an unsettled message fails; zero for the queue's handler time
      */
-    default CompletableFuture<List<ReceivedMessage>> receive(String queue, int max, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not support receive");
-    }
+    CompletableFuture<List<ReceivedMessage>> receive(String queue, int max, Duration timeout);
 
     /**
      * Waits until a queue has messages to {@link #receive}, and returns their number; 0 if there are none in time. It
@@ -121,7 +104,5 @@ public interface AsyncQueues {
      *
      * @param wait up to 5 seconds; zero to return immediately
      */
-    default CompletableFuture<Integer> awaitMessages(String queue, Duration wait) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not support receive");
-    }
+    CompletableFuture<Integer> awaitMessages(String queue, Duration wait);
 }

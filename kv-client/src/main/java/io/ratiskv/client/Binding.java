@@ -1,8 +1,5 @@
 package io.ratiskv.client;
 
-import java.util.List;
-import java.util.Map;
-
 /**
  * A queue's subscription to those messages of a topic whose {@linkplain Message#routingKey(String) routing keys} match
  * a pattern.
@@ -13,11 +10,4 @@ import java.util.Map;
 public record Binding(String topic, String queue, String pattern) {
     /** The pattern that matches every message, including those without a routing key. */
     public static final String ALL = "#";
-
-    /** One binding for each queue of each topic, with the pattern {@link #ALL}. */
-    static List<Binding> ofAll(Map<String, List<String>> queuesByTopic) {
-        return queuesByTopic.entrySet().stream()
-                .flatMap(topic -> topic.getValue().stream().map(queue -> new Binding(topic.getKey(), queue, ALL)))
-                .toList();
-    }
 }

@@ -9,7 +9,7 @@ package io.ratiskv.client;
 public record BindingOwner(Kind kind, String user, boolean isCaller) {
     /** The kinds of owners that members record. */
     public enum Kind {
-        /** The binding was made without a login or below log format 5, or the member is older than release 0.7. */
+        /** The binding was made without a login or below log format 5. */
         UNKNOWN,
         /** Any administrator, or a client with a member's certificate. */
         ADMINISTRATOR,

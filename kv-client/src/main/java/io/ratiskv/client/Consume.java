@@ -58,28 +58,9 @@ public record Consume(
         QueueBounds.time("consumer.extensionLimit", extensionLimit);
     }
 
-    /** Creates settings that do not throttle redeliveries. */
-    public Consume(
-            String queue,
-            int prefetch,
-            int workers,
-            String name,
-            Optional<Executor> executor,
-            int batchSize,
-            Duration batchWait,
-            List<Class<? extends Throwable>> notRetried,
-            Duration extensionLimit) {
-        this(queue, prefetch, workers, name, executor, batchSize, batchWait, notRetried, extensionLimit, false);
-    }
-
-    /** Creates settings without batching, non-retryable exceptions or automatic extension. */
-    public Consume(String queue, int prefetch, int workers, String name, Optional<Executor> executor) {
-        this(queue, prefetch, workers, name, executor, 0, Duration.ZERO, List.of(), Duration.ZERO);
-    }
-
     /** Returns the settings of a consumer that handles one message at a time. */
     public static Consume from(String queue) {
-        return new Consume(queue, 0, 1, "", Optional.empty());
+        return new Consume(queue, 0, 1, "", Optional.empty(), 0, Duration.ZERO, List.of(), Duration.ZERO, false);
     }
 
     /** Sets how many unsettled messages the consumer holds at a time, from 1 to 1,000. */

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * Has the cluster identify the callers of a program that acts {@linkplain KvClientBuilder#onBehalfOf on their behalf},
- * such as a gateway. The methods require a member's certificate, and tokens require log format 5. Every call blocks.
+ * such as a gateway. The methods require a member's certificate. Every call blocks.
  * Thread-safe.
  *
  * <p>A token is valid at every member until it expires, its user is disabled or removed, its password is no longer valid, or the
@@ -65,7 +65,5 @@ public interface Credentials {
      *
      * @param addresses for each token, its caller's address for the audit log, which may be empty
      */
-    default List<Identity> identifyJwts(List<String> tokens, List<String> addresses) {
-        throw new UnsupportedOperationException("identifyJwts");
-    }
+    List<Identity> identifyJwts(List<String> tokens, List<String> addresses);
 }

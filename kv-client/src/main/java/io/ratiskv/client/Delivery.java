@@ -30,8 +30,7 @@ public interface Delivery {
     void release();
 
     /**
-     * Schedules a redelivery after a delay, without counting a failure. Later messages of its group wait for it. Below
-     * log format 5 the message waits in this consumer instead, and {@link ReceivedMessage#deliveries} may not increase.
+     * Schedules a redelivery after a delay, without counting a failure. Later messages of its group wait for it.
      */
     default void later(Duration delay) {
         commit(tx -> tx.settle(Settlement.later(message(), delay)));

@@ -10,11 +10,6 @@ import java.time.Duration;
  *     number grants
  */
 public record GrantResult(long id, Duration ttl, long grant) implements WriteResult {
-    /** Creates a result without a grant number. */
-    public GrantResult(long id, Duration ttl) {
-        this(id, ttl, 0);
-    }
-
     /** Returns 0, because a grant creates no revision. */
     @Override
     public long revision() {

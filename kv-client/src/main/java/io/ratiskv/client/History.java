@@ -11,7 +11,7 @@ import java.util.Optional;
  * writes since the cluster was founded, restored, promoted or salvaged. A revision identifies a write only together
  * with the id of its history.
  *
- * @param id empty if the member does not know it, as one of release 0.4 does not
+ * @param id empty if the member does not know it
  * @param gaps the restores that this history descends from, oldest first; at most the latest 256
  * @param upgraded whether a release without history ids has founded or restored the cluster. Such a release records no
  *     gaps
@@ -19,7 +19,7 @@ import java.util.Optional;
  */
 public record History(String id, List<Gap> gaps, boolean upgraded, Acceptance acceptance) {
     /** The history of a member that does not report one. */
-    public static final History UNKNOWN = new History("", List.of(), true);
+    public static final History UNKNOWN = new History("", List.of(), true, Acceptance.ACCEPTED);
 
     private static final int GAPS_MAX = 256;
 
@@ -28,11 +28,6 @@ public record History(String id, List<Gap> gaps, boolean upgraded, Acceptance ac
         requireNonNull(id, "id");
         requireNonNull(acceptance, "acceptance");
         gaps = List.copyOf(gaps);
-    }
-
-    /** Creates a history in which no restore waits for its acceptance. */
-    public History(String id, List<Gap> gaps, boolean upgraded) {
-        this(id, gaps, upgraded, Acceptance.ACCEPTED);
     }
 
     /** Whether an operator has checked the effects of the latest restore; see {@link Admin#acceptRestore}. */

@@ -68,40 +68,6 @@ public record KeyRange(Bytes start, Bytes end) {
         return new KeyRange(start, end);
     }
 
-    /**
-     * Returns the range of {@code start} and all greater keys.
-     *
-     * @deprecated see {@link #from(Bytes)}
-     */
-    @Deprecated(since = "0.5")
-    @SuppressWarnings("InlineMeSuggester") // its annotation is not a dependency
-    public static KeyRange from(String start) {
-        return from(Bytes.of(start));
-    }
-
-    /**
-     * Returns the range of {@code start} and all greater keys.
-     *
-     * @deprecated see {@link #from(Bytes)}
-     */
-    @Deprecated(since = "0.5")
-    @SuppressWarnings("InlineMeSuggester") // its annotation is not a dependency
-    public static KeyRange from(byte[] start) {
-        return from(Bytes.of(start));
-    }
-
-    /**
-     * Returns the range of {@code start} and all greater keys.
-     *
-     * @deprecated The method is static, so {@code KeyRange.prefix(p).from(k)} ignores the prefix. Use
-     *     {@link #atOrAbove(Bytes)} on a prefix or on {@link #all}.
-     */
-    @Deprecated(since = "0.5")
-    @SuppressWarnings("InlineMeSuggester") // its annotation is not a dependency
-    public static KeyRange from(Bytes start) {
-        return new KeyRange(start.isEmpty() ? TO_THE_LAST : start, TO_THE_LAST);
-    }
-
     /** Returns the range of all keys. */
     public static KeyRange all() {
         return new KeyRange(TO_THE_LAST, TO_THE_LAST);

@@ -80,7 +80,6 @@ public interface Kv {
      * @throws OutOfBoundsException if the sum is outside the bounds of the request
      * @throws NotANumberException if the key holds something else
      * @throws OverflowException if the sum does not fit in a {@code long}
-     * @throws ProtocolMismatchException if the cluster does not use log format 7 yet
      */
     default AddResult add(Add add) {
         return txn(Txn.of(add)).add(0);
@@ -295,9 +294,6 @@ public interface Kv {
      * @return the revision of the commit
      * @throws ConflictException if a key has changed; the exception names it
      * @throws CompactedException if {@code readRevision} has been compacted
-     * @throws UnsupportedOperationException if the implementation does not keep history
      */
-    default long commitIfUnchanged(long readRevision, List<KeyRange> reads, List<Op> writes) {
-        throw new UnsupportedOperationException("commitIfUnchanged");
-    }
+    long commitIfUnchanged(long readRevision, List<KeyRange> reads, List<Op> writes);
 }

@@ -35,21 +35,13 @@ public interface KvClient extends Kv, AutoCloseable {
 
     /**
      * Returns the API of durable queues, whose messages commit atomically with data.
-     *
-     * @throws UnsupportedOperationException if the implementation does not support queues
      */
-    default Queues queues() {
-        throw new UnsupportedOperationException("queues");
-    }
+    Queues queues();
 
     /**
      * Returns the API for users, roles and grants.
-     *
-     * @throws UnsupportedOperationException if the implementation does not support access control
      */
-    default AccessControl accessControl() {
-        throw new UnsupportedOperationException("accessControl");
-    }
+    AccessControl accessControl();
 
     /** Opens a watch from which the caller takes items. Returns immediately. The caller must close the stream. */
     WatchStream watch(Watch watch);
@@ -73,18 +65,14 @@ public interface KvClient extends Kv, AutoCloseable {
      * measurement, with one small request for each watch, and returns the result of the previous one. Returns zero if
      * there is none.
      */
-    default Duration watchLag() {
-        return Duration.ZERO;
-    }
+    Duration watchLag();
 
     /**
      * Returns how often this client has moved to another {@link History}, because its cluster was restored or rebuilt
      * under the same name. The number grows before any result of the new history is returned. Discard your revisions
      * when it changes: a rebuilt cluster uses them for other writes. Does not contact the cluster.
      */
-    default long historyChanges() {
-        return 0;
-    }
+    long historyChanges();
 
     /**
      * Determines the outcome of a write that ended with an unknown outcome. This never causes the write to be applied:

@@ -67,8 +67,8 @@ public final class KvClientBuilder {
     }
 
     /**
-     * Sets a source of further endpoints, which the client asks when a call needs a second attempt. Since release 0.5,
-     * members tell their clients the addresses of all members, so this is needed only with older ones.
+     * Sets a source of further endpoints, which the client asks when a call needs a second attempt. Members
+     * tell their clients the addresses of all members, so this is needed only if all known addresses can change at once.
      *
      * @param members returns valid addresses as {@code host:port}. It runs on the network thread, and must not block.
      *     An exception is logged

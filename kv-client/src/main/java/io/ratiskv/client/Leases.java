@@ -45,15 +45,11 @@ public interface Leases {
 
     /**
      * Like {@link #grantOnce}, for a program that grants leases for many other processes, such as a gateway. The lease
-     * does not count against the limit for one client, and may last up to {@link #DETACHED_TTL_MAX}. It needs log
-     * format 5.
+     * does not count against the limit for one client, and may last up to {@link #DETACHED_TTL_MAX}.
      *
      * @param id a positive id, or 0 to let the cluster choose
      */
-    default long grantDetached(Duration ttl, long id) {
-        throw new UnsupportedOperationException(
-                "detached leases are not supported by " + getClass().getName());
-    }
+    long grantDetached(Duration ttl, long id);
 
     /**
      * Renews a lease for its whole time to live.

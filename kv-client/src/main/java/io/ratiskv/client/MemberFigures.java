@@ -7,18 +7,12 @@ import java.util.Optional;
 /**
  * The status, metrics and readiness of one member.
  *
- * @param metrics the metrics in the Prometheus text format; empty if the member is too busy or its version does not
- *     send them
+ * @param metrics the metrics in the Prometheus text format; empty if the member is too busy
  * @param unready the reasons why the member is not ready, each as {@code name: detail}; empty if it is ready
  * @param hotKeys up to ten keys for which transactions have competed at this member, as the leader, within the last one
  *     to two minutes; the most contended first
  */
 public record MemberFigures(MemberStatus status, String metrics, List<String> unready, List<HotKey> hotKeys) {
-    /** Creates figures without hot keys. */
-    public MemberFigures(MemberStatus status, String metrics, List<String> unready) {
-        this(status, metrics, unready, List.of());
-    }
-
     /**
      * The contention for one key.
      *

@@ -32,7 +32,7 @@ import java.util.function.Consumer;
  * @param messageId a deduplication id that the sender chooses; empty for none. While the queue remembers the id, a
  *     second message with it is rejected with {@link DuplicateMessageException}, together with the rest of its commit
  * @param routingKey words separated by dots, up to 255 bytes, which are matched against the topic's {@linkplain Binding
- *     patterns}; empty for none. Requires log format 5
+ *     patterns}; empty for none.
  */
 public record Message(
         String queue,
@@ -69,20 +69,6 @@ public record Message(
         requireNonNull(routingKey, "routingKey");
     }
 
-    /** Creates a message without a routing key. */
-    public Message(
-            String queue,
-            String topic,
-            Bytes body,
-            Map<String, String> headers,
-            String group,
-            int priority,
-            Duration delay,
-            Duration timeToLive,
-            String messageId) {
-        this(queue, topic, body, headers, group, priority, delay, timeToLive, messageId, "");
-    }
-
     /** Returns an empty message for a queue. */
     public static Message to(String queue) {
         return empty(queue, "");
@@ -97,7 +83,7 @@ public record Message(
     }
 
     private static Message empty(String queue, String topic) {
-        return new Message(queue, topic, Bytes.EMPTY, Map.of(), "", 0, Duration.ZERO, Duration.ZERO, "").checked();
+        return new Message(queue, topic, Bytes.EMPTY, Map.of(), "", 0, Duration.ZERO, Duration.ZERO, "", "").checked();
     }
 
     private Message checked() {
@@ -192,7 +178,7 @@ public record Message(
 
     /**
      * Returns a message that is rejected with {@link NoBindingException} if its topic has no binding at all, unless the
-     * topic is defined with {@link Unrouted#DISCARD}. Requires log format 7.
+     * topic is defined with {@link Unrouted#DISCARD}.
      */
     public Message requireBinding() {
         Draft draft = new Draft(this);

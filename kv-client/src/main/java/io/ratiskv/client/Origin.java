@@ -17,8 +17,8 @@ import java.util.zip.CRC32C;
  * origin. Each queue that receives a copy from a topic sees its own origin, which a dead letter keeps.
  *
  * <p>The origin travels in the header {@link #HEADER}, which the client removes from the messages that it returns. An
- * application that forwards a message or its headers therefore sends one without an origin. Clients of release 0.3 do
- * forward the header, so it is valid only with the destination and the body for which it was made.
+ * application that forwards a message or its headers therefore sends one without an origin. In case another client forwards
+ * it, the header is valid only with the destination and the body for which it was made.
  *
  * @param id 32 hexadecimal digits; two messages are the same if their origins have the same id
  * @param repeatsUntil the time until which the sender expects to be able to send the message again

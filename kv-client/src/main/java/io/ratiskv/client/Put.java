@@ -91,7 +91,7 @@ public record Put(
     /**
      * Deletes the key when this time has passed, unless it is written again before. A later put replaces or clears the
      * expiry, unless it is {@link #keepingLease}. The key is never deleted early, and remains visible until it is
-     * deleted. Needs log format 7; below it, the write fails with {@link ProtocolMismatchException}.
+     * deleted.
      *
      * @param newTtl from 1 ms to {@link #TTL_MAX}
      * @throws InvalidArgumentException if it is out of range, or if this put has or keeps a lease

@@ -19,28 +19,6 @@ public record QueueDetails(
         List<String> topics,
         List<Binding> bindings,
         List<String> withheldTopics) {
-    /** Creates the details of a queue that is not withheld. */
-    public QueueDetails(
-            QueueInfo info,
-            List<Consumer> consumers,
-            List<HeldGroup> heldGroups,
-            List<String> topics,
-            List<Binding> bindings) {
-        this(info, consumers, heldGroups, topics, bindings, List.of());
-    }
-
-    /** Creates the details of a queue that receives every message of its topics. */
-    public QueueDetails(QueueInfo info, List<Consumer> consumers, List<HeldGroup> heldGroups, List<String> topics) {
-        this(
-                info,
-                consumers,
-                heldGroups,
-                topics,
-                topics.stream()
-                        .map(topic -> new Binding(topic, info.name(), Binding.ALL))
-                        .toList());
-    }
-
     /**
      * A registered consumer.
      *

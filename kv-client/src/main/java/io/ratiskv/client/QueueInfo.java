@@ -43,20 +43,6 @@ public record QueueInfo(
         public static final Counters NONE = new Counters(0, 0, 0, 0, 0, 0, 0, 0);
     }
 
-    /** Creates an instance without counters or dead-letter usage. */
-    public QueueInfo(
-            QueueSpec spec,
-            boolean paused,
-            long ready,
-            long delayed,
-            long held,
-            long bytes,
-            Duration oldestReady,
-            int consumers,
-            int heldGroups) {
-        this(spec, paused, ready, delayed, held, bytes, oldestReady, consumers, heldGroups, Counters.NONE, 0);
-    }
-
     /** Returns the name of the queue. */
     public String name() {
         return spec.name();

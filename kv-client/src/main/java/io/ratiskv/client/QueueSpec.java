@@ -86,36 +86,6 @@ public record QueueSpec(
         requireNonNull(timeToLive, "timeToLive");
     }
 
-    /** Creates settings without a lease. */
-    public QueueSpec(
-            String name,
-            int messagesMax,
-            long bytesMax,
-            int failuresMax,
-            Duration handlerTime,
-            Duration dedupeTime,
-            String deadLetterQueue,
-            boolean keepsExpired,
-            boolean holdsGroups,
-            Overflow overflow,
-            Optional<Backoff> backoff,
-            Optional<Duration> timeToLive) {
-        this(
-                name,
-                messagesMax,
-                bytesMax,
-                failuresMax,
-                handlerTime,
-                dedupeTime,
-                deadLetterQueue,
-                keepsExpired,
-                holdsGroups,
-                overflow,
-                backoff,
-                timeToLive,
-                0);
-    }
-
     /** Creates settings without a backoff or a time to live. */
     public QueueSpec(
             String name,
@@ -140,7 +110,8 @@ public record QueueSpec(
                 holdsGroups,
                 overflow,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                0);
     }
 
     /** Returns the default settings for a queue with this name. */
@@ -212,7 +183,7 @@ public record QueueSpec(
     }
 
     /**
-     * Sets the delays after failures. Requires log format 5.
+     * Sets the delays after failures.
      *
      * @param first the delay after the first failure, at least a millisecond
      * @param max the maximum delay, from {@code first} to 365 days
@@ -224,7 +195,7 @@ public record QueueSpec(
 
     /**
      * Sets the time to live of messages that arrive from now on and have none of their own, including dead letters. It
-     * counts from their arrival, or from the end of their delay. Requires log format 5.
+     * counts from their arrival, or from the end of their delay.
      *
      * @param newTimeToLive up to 365 days; zero for unlimited
      */
@@ -235,7 +206,7 @@ public record QueueSpec(
     /**
      * Makes the queue temporary: when the lease ends, the queue is deleted with its messages, its bindings and the
      * default dead-letter queue that it has created. Declaring or defining it fails with {@link InvalidArgumentException}
-     * if the queue exists without this lease. Requires log format 8.
+     * if the queue exists without this lease.
      */
     public QueueSpec withLease(long id) {
         QueueBounds.within("queue.define.lease", id, 1, Long.MAX_VALUE);

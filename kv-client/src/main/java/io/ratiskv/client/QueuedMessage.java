@@ -31,21 +31,6 @@ public record QueuedMessage(
         long consumer,
         long bytes,
         Optional<Instant> sentAt) {
-    /** Creates a message without the time at which it was sent. */
-    public QueuedMessage(
-            Message sent,
-            long id,
-            long revision,
-            State state,
-            Duration stateTime,
-            Optional<Duration> due,
-            int failures,
-            String reason,
-            long consumer,
-            long bytes) {
-        this(sent, id, revision, state, stateTime, due, failures, reason, consumer, bytes, Optional.empty());
-    }
-
     /** The state of a message between its send and its acknowledgement. */
     public enum State {
         /** The message can be delivered, or waits behind others of its group. */

@@ -1,6 +1,5 @@
 package io.ratiskv.client;
 
-import io.ratiskv.client.internal.local.AwaitingHandler;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,15 +24,12 @@ public interface Queues {
 
     /**
      * Creates a queue if it does not exist, and never changes an existing one. Use this at application startup when
-     * operators manage the settings. Below log format 5 it takes two steps, and can overwrite a definition that was
-     * made between them.
+     * operators manage the settings.
      *
      * @return whether the queue was created
      * @throws LimitReachedException if there are too many queues
      */
-    default boolean declare(QueueSpec queue) {
-        return find(queue.name()).isEmpty() && define(queue);
-    }
+    boolean declare(QueueSpec queue);
 
     /** Returns the settings and statistics of a queue; empty if it does not exist. */
     Optional<QueueInfo> find(String queue);
@@ -91,13 +87,11 @@ public interface Queues {
 
     /**
      * Deletes a queue and its dead-letter queue, and returns the number of deleted messages. A dead-letter queue remains
-     * if another queue uses it, or if it has a dead-letter queue of its own. Requires log format 8.
+     * if another queue uses it, or if it has a dead-letter queue of its own.
      *
      * @throws QueueNotEmptyException if either contains messages and {@code withMessages} is false; neither is deleted
      */
-    default long deleteWithDeadLetterQueue(String queue, boolean withMessages) {
-        throw new UnsupportedOperationException("deleteWithDeadLetterQueue");
-    }
+    long deleteWithDeadLetterQueue(String queue, boolean withMessages);
 
     /**
      * Binds a queue to a topic, so that it receives a copy of every message sent to the topic from now on
@@ -110,58 +104,42 @@ public interface Queues {
 
     /**
      * Binds a queue to those messages of a topic whose routing keys match the {@linkplain Binding pattern}. A queue may
-     * have several patterns, and receives one copy even if several match. Requires log format 5, except for
-     * {@link Binding#ALL}.
+     * have several patterns, and receives one copy even if several match.
      *
      * @return whether the binding is new
      * @throws InvalidArgumentException if the pattern is invalid
      * @throws LimitReachedException if the topic has too many queues or patterns
      */
-    default boolean bind(String topic, String queue, String pattern) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not support patterns");
-    }
+    boolean bind(String topic, String queue, String pattern);
 
     /** Removes all bindings of a queue to a topic. */
     void unbind(String topic, String queue);
 
-    /** Removes the binding with this pattern, if it exists. Requires log format 5. */
-    default void unbind(String topic, String queue, String pattern) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not support patterns");
-    }
+    /** Removes the binding with this pattern, if it exists. */
+    void unbind(String topic, String queue, String pattern);
 
     /**
      * Returns whether a topic has no binding at all, and so discards every message. Unlike {@link #bindings}, this also
-     * counts the bindings that the caller may not see. It requires the permission to send to the topic. A member of
-     * release 0.4 cannot tell, and the result is then false.
+     * counts the bindings that the caller may not see. It requires the permission to send to the topic.
      */
-    default boolean isUnbound(String topic) {
-        return !topics().containsKey(topic);
-    }
+    boolean isUnbound(String topic);
 
     /**
      * Sets what a topic does with the messages that match no binding. The definition does not depend on the topic's
-     * bindings, and {@link Unrouted#REPORT} removes it. Requires log format 7 and the permission to manage the topic.
+     * bindings, and {@link Unrouted#REPORT} removes it. Requires the permission to manage the topic.
      *
      * @throws LimitReachedException if too many topics have a definition
      */
-    default void defineTopic(String topic, Unrouted unrouted) {
-        throw new UnsupportedOperationException("defineTopic");
-    }
+    void defineTopic(String topic, Unrouted unrouted);
 
     /** Returns the topics that have a {@linkplain #defineTopic definition}, sorted by name. */
-    default Map<String, Unrouted> topicDefinitions() {
-        return Map.of();
-    }
+    Map<String, Unrouted> topicDefinitions();
 
     /** Returns all bindings, sorted by topic, queue and pattern. */
-    default List<Binding> bindings() {
-        return Binding.ofAll(topics());
-    }
+    List<Binding> bindings();
 
     /** Returns all {@link #bindings} in the same order, each with its owner. */
-    default Map<Binding, BindingOwner> bindingOwners() {
-        throw new UnsupportedOperationException("bindingOwners");
-    }
+    Map<Binding, BindingOwner> bindingOwners();
 
     /** Returns all topics with their queues, sorted by name. */
     Map<String, List<String>> topics();
@@ -193,26 +171,17 @@ public interface Queues {
      * Each pending stage occupies a worker and its thread, so a stage must not depend on a thread of
      * {@link Consume#executor}.
      */
-    default ConsumeHandle consumeAsync(Consume consume, AsyncMessageHandler handler) {
-        return consume(consume, new AwaitingHandler(handler));
-    }
+    ConsumeHandle consumeAsync(Consume consume, AsyncMessageHandler handler);
 
     /**
      * Like {@link #consume}, with several messages in each handler call and each commit; see {@link Consume#batch}.
-     *
-     * @throws UnsupportedOperationException if the implementation does not support batches
      */
-    default ConsumeHandle consumeBatches(Consume consume, BatchHandler handler) {
-        throw new UnsupportedOperationException("consumeBatches");
-    }
+    ConsumeHandle consumeBatches(Consume consume, BatchHandler handler);
 
     /**
-     * Returns the state of all open consumers of this client, without sending a request. The default implementation
-     * returns an empty list.
+     * Returns the state of all open consumers of this client, without sending a request.
      */
-    default List<ConsumerState> consumers() {
-        return List.of();
-    }
+    List<ConsumerState> consumers();
 
     /**
      * Starts a consumer from which the application takes and settles messages itself. Returns once the consumer is

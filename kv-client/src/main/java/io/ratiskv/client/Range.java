@@ -75,41 +75,10 @@ public record Range(
         }
     }
 
-    /** Creates an instance that does not select waiters. */
-    public Range(
-            KeyRange keys,
-            long limit,
-            long revision,
-            Order order,
-            boolean keysOnly,
-            boolean countOnly,
-            boolean wantsCount,
-            long minModRevision,
-            long maxModRevision,
-            long minCreateRevision,
-            long maxCreateRevision,
-            Optional<Consistency> consistency,
-            long minRevision) {
-        this(
-                keys,
-                limit,
-                revision,
-                order,
-                keysOnly,
-                countOnly,
-                wantsCount,
-                minModRevision,
-                maxModRevision,
-                minCreateRevision,
-                maxCreateRevision,
-                consistency,
-                minRevision,
-                Optional.empty());
-    }
-
     /** Returns a request to read these keys. */
     public static Range of(KeyRange keys) {
-        return new Range(keys, 0, 0, Order.BY_KEY, false, false, false, 0, 0, 0, 0, Optional.empty(), 0);
+        return new Range(
+                keys, 0, 0, Order.BY_KEY, false, false, false, 0, 0, 0, 0, Optional.empty(), 0, Optional.empty());
     }
 
     /** Returns a request to read one key. */
@@ -142,18 +111,6 @@ public record Range(
         return of(KeyRange.between(start, end));
     }
 
-    /**
-     * Returns a request to read {@code start} and all greater keys.
-     *
-     * @deprecated The method is static, so {@code Range.prefix(p).from(k)} ignores the prefix. Use
-     *     {@link #atOrAbove(String)} on a prefix or on {@link #all}.
-     */
-    @Deprecated(since = "0.5")
-    @SuppressWarnings("InlineMeSuggester") // its annotation is not a dependency
-    public static Range from(String start) {
-        return all().atOrAbove(start);
-    }
-
     /** Returns a request to read all keys. */
     public static Range all() {
         return of(KeyRange.all());
@@ -161,8 +118,8 @@ public record Range(
 
     /**
      * Returns a linearizable request for the first and the last of these waiters by creation. Of the other options,
-     * only {@link #withKeysOnly} and the upper bound of {@link #createdBetween} apply. In a transaction, and on a
-     * member of release 0.4 or older, it is an ordinary read of {@link WaiterSelector#keys}.
+     * only {@link #withKeysOnly} and the upper bound of {@link #createdBetween} apply. In a transaction, it is
+     * an ordinary read of {@link WaiterSelector#keys}.
      */
     public static Range ofWaiters(WaiterSelector selector) {
         return of(selector.keys())
@@ -217,7 +174,7 @@ public record Range(
 
     /**
      * Makes the order descending. Unless {@link #order(Order)} has set another attribute, the greatest key comes first,
-     * and the member reads only as far as the limit. In a {@link Txn}, and on a member of release 0.4 or older, the
+     * and the member reads only as far as the limit. In a {@link Txn}, the
      * result is the same, but the member scans the whole range.
      */
     public Range descending() {

@@ -63,8 +63,7 @@ public record Settlement(long token, Kind kind, Duration time, String reason) im
 
     /**
      * Returns a settlement that redelivers the message after a delay, without counting a failure. Later messages of its
-     * group wait for it. A cluster below log format 5 redelivers it immediately, and moves it to the dead-letter queue
-     * after 1,000 deliveries.
+     * group wait for it.
      *
      * @param delay up to 365 days
      */

@@ -39,9 +39,7 @@ public interface Transaction {
      * Like {@link #get(Bytes)} for many keys, which are fetched together. The result is unmodifiable, has the order of
      * the keys, and omits those that do not exist.
      */
-    default Map<Bytes, KeyValue> getAll(Bytes... keys) {
-        return ManyReads.getAll(keys, this::getAsync);
-    }
+    Map<Bytes, KeyValue> getAll(Bytes... keys);
 
     /** See {@link #getAll(Bytes...)}. */
     default Map<String, KeyValue> getAll(Collection<String> keys) {
@@ -58,9 +56,7 @@ public interface Transaction {
      * An exception of a stage that is neither joined nor handled by a later stage fails the transaction. Unless an
      * implementation overrides this method, it reads before it returns.
      */
-    default CompletableFuture<Optional<KeyValue>> getAsync(Bytes key) {
-        return CompletableFuture.supplyAsync(() -> get(key), Runnable::run);
-    }
+    CompletableFuture<Optional<KeyValue>> getAsync(Bytes key);
 
     /** See {@link #getAsync(Bytes)}. */
     default CompletableFuture<Optional<KeyValue>> getAsync(String key) {
@@ -68,14 +64,10 @@ public interface Transaction {
     }
 
     /** Starts a {@link #range} without waiting; see {@link #getAsync(Bytes)}. */
-    default CompletableFuture<RangeResult> rangeAsync(Range range) {
-        return CompletableFuture.supplyAsync(() -> range(range), Runnable::run);
-    }
+    CompletableFuture<RangeResult> rangeAsync(Range range);
 
     /** Starts a {@link #peek(Range)} without waiting; see {@link #getAsync(Bytes)}. */
-    default CompletableFuture<RangeResult> peekAsync(Range range) {
-        return CompletableFuture.supplyAsync(() -> peek(range), Runnable::run);
-    }
+    CompletableFuture<RangeResult> peekAsync(Range range);
 
     /**
      * Reads a range from the snapshot, merged with this transaction's writes. The request may set the keys, the limit,
@@ -99,9 +91,7 @@ public interface Transaction {
      * the result is outdated, so do not use it for a value from which a write is computed. Unless an implementation
      * overrides this method, it is an ordinary read.
      */
-    default RangeResult peek(Range range) {
-        return range(range);
-    }
+    RangeResult peek(Range range);
 
     /** Like {@link #get(Bytes)}, but without conflicts; see {@link #peek(Range)}. */
     default Optional<KeyValue> peek(Bytes key) {
@@ -127,11 +117,8 @@ public interface Transaction {
      * Writes a key with a lease or a time to live, which starts at the commit.
      *
      * @throws InvalidArgumentException if the put requests the previous state, which {@link #get(Bytes)} returns
-     * @throws UnsupportedOperationException if the implementation does not support it
      */
-    default void put(Put put) {
-        throw new UnsupportedOperationException("put(Put)");
-    }
+    void put(Put put);
 
     /**
      * Adds to a number when the transaction commits. The key is not read, so the add causes no conflict. If it is
@@ -143,12 +130,8 @@ public interface Transaction {
      * compute the sum, and so can conflict. A call that finds the sum rejected throws the exception at once, and has no
      * effect, so the earlier add still fails the commit. An add to a key that the transaction has already written or
      * deleted also throws at once.
-     *
-     * @throws UnsupportedOperationException if the implementation does not support it
      */
-    default void add(Add add) {
-        throw new UnsupportedOperationException("add");
-    }
+    void add(Add add);
 
     /** Adds without bounds; see {@link #add(Add)}. */
     default void add(String key, long delta) {
@@ -163,11 +146,8 @@ public interface Transaction {
      * has already written the key, it keeps what that write has left.
      *
      * @throws KeyNotFoundException if this transaction has deleted the key
-     * @throws UnsupportedOperationException if the implementation does not support leases
      */
-    default void putKeepingLease(Bytes key, Bytes value) {
-        throw new UnsupportedOperationException("putKeepingLease");
-    }
+    void putKeepingLease(Bytes key, Bytes value);
 
     /** See {@link #put(Bytes, Bytes)}. */
     default void put(String key, String value) {
@@ -197,29 +177,19 @@ public interface Transaction {
      * The range is not read, and so causes no conflict. Unless an implementation overrides this method, it reads the
      * keys and deletes each.
      */
-    default void deleteRange(KeyRange keys) {
-        range(Range.of(keys).withKeysOnly()).entries().forEach(entry -> delete(entry.key()));
-    }
+    void deleteRange(KeyRange keys);
 
     /**
      * Sends a message if and only if the transaction commits. It is sent in the same revision as the transaction's
      * writes, so its consumer sees them.
-     *
-     * @throws UnsupportedOperationException if the implementation does not support queues
      */
-    default void send(Message message) {
-        throw new UnsupportedOperationException("send");
-    }
+    void send(Message message);
 
     /**
      * Settles a delivery if and only if the transaction commits. The commit fails if the cluster has revoked the
      * delivery.
-     *
-     * @throws UnsupportedOperationException if the implementation does not support queues
      */
-    default void settle(Settlement settlement) {
-        throw new UnsupportedOperationException("settle");
-    }
+    void settle(Settlement settlement);
 
     /** Returns the revision that reads see; empty before the first read. */
     OptionalLong snapshotRevision();

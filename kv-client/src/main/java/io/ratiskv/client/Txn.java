@@ -61,8 +61,7 @@ public record Txn(List<Compare> compares, List<Op> success, List<Op> failure, bo
 
     /**
      * Evaluates comparisons as etcd does: all of them, those of nested transactions too, see the state before the
-     * transaction, and a range without keys counts as one absent key. Call this on the outermost transaction. It needs
-     * log format 5.
+     * transaction, and a range without keys counts as one absent key. Call this on the outermost transaction.
      */
     public Txn withEtcdCompares() {
         return new Txn(compares, success, failure, true);

@@ -35,12 +35,7 @@ public final class TypedKv<K, V> {
      * @param modRevision the revision at which the key was last written
      * @param expiresAt see {@link KeyValue#expiresAt}
      */
-    public record Entry<K, V>(K key, V value, long modRevision, Optional<Instant> expiresAt) {
-        /** Creates an entry without a time to live. */
-        public Entry(K key, V value, long modRevision) {
-            this(key, value, modRevision, Optional.empty());
-        }
-    }
+    public record Entry<K, V>(K key, V value, long modRevision, Optional<Instant> expiresAt) {}
 
     /**
      * Returns a view that stores its keys under a prefix, which follows that of this view. Its keys, ranges and cursors

@@ -8,8 +8,6 @@ import static java.util.Objects.requireNonNull;
  * io.ratiskv.client.recipes} pass it to {@link Range#ofWaiters} and {@link Watch#ofWaiters}; applications use those
  * recipes instead.
  *
- * <p>A member of release 0.4 or older returns all {@link #keys}, so the caller must check the name of each key.
- *
  * @param election whether to also select a leader's key that has moved to another such lease, and in a watch the keys
  *     under {@code NAME/c/}
  */

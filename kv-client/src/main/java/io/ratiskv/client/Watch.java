@@ -73,41 +73,24 @@ public record Watch(
         }
     }
 
-    /** Creates an instance that does not select waiters, and ends when it is denied. */
-    public Watch(
-            KeyRange keys,
-            long fromRevision,
-            boolean snapshot,
-            boolean previous,
-            boolean puts,
-            boolean deletes,
-            boolean coalesced,
-            boolean resets,
-            Duration progress,
-            int windowBytes,
-            String name,
-            long minRevision) {
-        this(
+    /** Returns a watch of these keys, with the default settings. */
+    public static Watch of(KeyRange keys) {
+        return new Watch(
                 keys,
-                fromRevision,
-                snapshot,
-                previous,
-                puts,
-                deletes,
-                coalesced,
-                resets,
-                progress,
-                windowBytes,
-                name,
-                minRevision,
+                0,
+                false,
+                false,
+                true,
+                true,
+                false,
+                true,
+                Duration.ZERO,
+                0,
+                "",
+                0,
                 Optional.empty(),
                 false,
                 false);
-    }
-
-    /** Returns a watch of these keys, with the default settings. */
-    public static Watch of(KeyRange keys) {
-        return new Watch(keys, 0, false, false, true, true, false, true, Duration.ZERO, 0, "", 0);
     }
 
     /** Returns a watch of one key. */

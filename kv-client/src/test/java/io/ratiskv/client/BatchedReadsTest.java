@@ -89,7 +89,7 @@ class BatchedReadsTest {
     }
 
     @Test
-    void the_requests_to_a_member_of_release_0_5_leave_room_for_other_calls() {
+    void the_requests_for_single_ranges_leave_room_for_other_calls() {
         List<String> keys = fill(40);
         store.serveFurther(0);
         try (KvClient narrow = client().inFlightMax(32).build()) {
@@ -289,25 +289,5 @@ class BatchedReadsTest {
         assertThat(member.seen(BodyCase.COMMIT).get(1).getCommit().getReadsCount())
                 .isEqualTo(17);
         assertThat(numbers.getAll(List.of("added", "updated")).values()).containsExactly(1_600L, 1_600L);
-    }
-
-    @Test
-    void a_subclass_of_release_0_5_reads_at_once_and_commits_only_single_keys() {
-        fill(2);
-        AbstractTransaction tx = new AbstractTransaction() {
-            @Override
-            protected RangeResult readStore(Range range) {
-                return db.range(range);
-            }
-
-            @Override
-            protected void dependOn(KeyRange keys, List<KeyValue> stored) {}
-
-            @Override
-            protected void beforeWrite(boolean isNewKey) {}
-        };
-        assertThat(tx.getAsync("k/0")).isCompleted();
-        tx.deleteRange(KeyRange.all());
-        assertThat(tx.bufferedWrites()).containsExactly(Delete.key("k/0"), Delete.key("k/1"));
     }
 }

@@ -23,10 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * The outcome of a message whose handler throws or whose commit is rejected. The members ignore delays, as in log
- * format 4.
- */
+/** The outcome of a message whose handler throws or whose commit is rejected. */
 class HandlerFailuresTest extends QueueFixture {
     @Test
     void a_non_retryable_exception_dead_letters_the_message_even_when_it_is_wrapped() {
@@ -112,6 +109,22 @@ class HandlerFailuresTest extends QueueFixture {
     }
 
     @Test
+    void a_cluster_that_would_ignore_a_delay_refuses_it_and_the_consumer_ends_without_failing_the_message() {
+        send("later");
+        one.script(request ->
+                request.getTxn().getEtcdCompares() ? Action.error(ErrorCode.UNSUPPORTED_COMMAND) : Action.SERVE);
+        ConsumeHandle consumer = queues.consume(Consume.from("jobs"), (message, tx) -> {
+            handled.add(message.bodyText());
+            throw new RetryLaterException(Duration.ofHours(1));
+        });
+        eventually().until(() -> consumer.trouble().orElse(null) instanceof ProtocolMismatchException);
+        eventually().until(store::consumers, List::isEmpty);
+        assertThat(handled).containsExactly("later");
+        assertThat(store.messages("jobs")).containsExactly("later");
+        assertThat(settlements(Kind.RETRY)).isEmpty();
+    }
+
+    @Test
     void a_delivery_that_is_postponed_does_not_return_early() throws InterruptedException {
         send("later", "a");
         try (Deliveries jobs = queues.take(Consume.from("jobs"))) {
@@ -121,8 +134,7 @@ class HandlerFailuresTest extends QueueFixture {
     }
 
     @Test
-    void a_message_for_a_full_queue_waits_without_failures_or_further_deliveries_and_is_reported()
-            throws InterruptedException {
+    void a_message_for_a_full_queue_waits_without_failures_and_is_reported() throws InterruptedException {
         queues.define(QueueSpec.of("audit").messagesMax(1));
         queues.send(Message.to("audit"));
         send("forward", "a");
@@ -134,7 +146,7 @@ class HandlerFailuresTest extends QueueFixture {
             }
         });
         eventually().until(() -> store.messages("jobs"), List.of("forward")::equals);
-        eventually().until(() -> tokens.stream().distinct().count() < tokens.size());
+        eventually().until(() -> tokens.size() > 1);
         eventually().until(() -> consumer.trouble().orElse(null) instanceof QueueFullException);
 
         try (Deliveries audit = queues.take(Consume.from("audit"))) {
@@ -151,7 +163,7 @@ class HandlerFailuresTest extends QueueFixture {
         send("new", "a");
         ConsumeHandle consumer = queues.consume(Consume.from("jobs"), (message, tx) -> {
             if (message.bodyText().equals("new") && !upgraded.get()) {
-                throw new ProtocolMismatchException("an add needs log format 7");
+                throw new ProtocolMismatchException("this command needs a newer log format");
             }
         });
         eventually().until(() -> store.messages("jobs"), List.of("new")::equals);

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -23,8 +22,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Handlers that take long or hang, and the messages that wait behind them. */
 class HandlerTimeTest extends QueueFixture {
@@ -46,10 +43,9 @@ class HandlerTimeTest extends QueueFixture {
     }
 
     @Tag("extended")
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void the_delivery_of_a_long_running_handler_is_extended_up_to_the_limit(boolean membersReportHandlerTime) {
-        store.reportHandlerTime(membersReportHandlerTime);
+    @Test
+    void the_delivery_of_a_long_running_handler_is_extended_up_to_the_limit() {
+
         shortenHandlerTime();
         send("a");
         queues.consume(
@@ -77,26 +73,6 @@ class HandlerTimeTest extends QueueFixture {
         eventually()
                 .untilAsserted(() ->
                         assertThat(settlements(Kind.EXTEND)).anyMatch(extension -> extension.getMillis() > 3_500_000));
-    }
-
-    @Tag("extended")
-    @Test
-    void a_failed_lookup_of_the_handler_time_is_repeated_only_after_a_pause() {
-        store.reportHandlerTime(false);
-        send("a");
-        List<Long> peekNanos = new CopyOnWriteArrayList<>();
-        for (var member : List.of(one, two)) {
-            member.script(request -> {
-                if (!request.hasPeek()) {
-                    return Action.SERVE;
-                }
-                peekNanos.add(System.nanoTime());
-                return Action.error(ErrorCode.OVERLOADED);
-            });
-        }
-        queues.consume(Consume.from("jobs"), (message, tx) -> new Semaphore(0).acquire());
-        eventually().until(() -> peekNanos.size() > 1);
-        assertThat(Duration.ofNanos(peekNanos.get(1) - peekNanos.get(0))).isGreaterThan(Duration.ofMillis(999));
     }
 
     @Test

@@ -11,7 +11,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class HistoryTest {
-    private final History restoredTwice = new History("c", List.of(gap("a", 10), gap("b", 2_000)), false);
+    private final History restoredTwice =
+            new History("c", List.of(gap("a", 10), gap("b", 2_000)), false, History.Acceptance.ACCEPTED);
 
     @Test
     void a_write_is_kept_up_to_the_last_revision_of_its_own_history() {
@@ -25,21 +26,25 @@ class HistoryTest {
     @Test
     void a_write_of_an_unrelated_history_is_lost_whatever_its_revision() {
         assertThat(restoredTwice.contains("x", 5)).isEqualTo(LOST);
-        assertThat(new History("c", List.of(), false).contains("x", 5)).isEqualTo(LOST);
+        assertThat(new History("c", List.of(), false, History.Acceptance.ACCEPTED).contains("x", 5))
+                .isEqualTo(LOST);
     }
 
     @Test
     void the_answer_is_unknown_if_an_id_is_missing() {
-        History fromOldBackup = new History("b", List.of(gap("", 10)), false);
+        History fromOldBackup = new History("b", List.of(gap("", 10)), false, History.Acceptance.ACCEPTED);
         List<History.Gap> most =
                 IntStream.range(0, 256).mapToObj(i -> gap("h" + i, 100 + i)).toList();
 
         assertThat(fromOldBackup.contains("", 5)).isEqualTo(UNKNOWN);
         assertThat(fromOldBackup.contains("a", 10)).isEqualTo(UNKNOWN);
         assertThat(fromOldBackup.contains("a", 11)).isEqualTo(LOST);
-        assertThat(new History("", List.of(), false).contains("a", 5)).isEqualTo(UNKNOWN);
-        assertThat(new History("b", List.of(), true).contains("a", 5)).isEqualTo(UNKNOWN);
-        assertThat(new History("b", most, false).contains("a", 5)).isEqualTo(UNKNOWN);
+        assertThat(new History("", List.of(), false, History.Acceptance.ACCEPTED).contains("a", 5))
+                .isEqualTo(UNKNOWN);
+        assertThat(new History("b", List.of(), true, History.Acceptance.ACCEPTED).contains("a", 5))
+                .isEqualTo(UNKNOWN);
+        assertThat(new History("b", most, false, History.Acceptance.ACCEPTED).contains("a", 5))
+                .isEqualTo(UNKNOWN);
     }
 
     @Test

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeStore;
 import io.ratiskv.client.internal.local.Cursor;
-import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.RangeResponse;
 import io.ratiskv.protocol.Request;
@@ -80,24 +79,6 @@ class KvClientTest {
         assertThat(member.seen(Request.BodyCase.PUT))
                 .extracting(request -> request.getPut().getTtlMs())
                 .containsExactly(2L);
-    }
-
-    @Test
-    void a_member_that_knows_no_add_or_time_to_live_causes_a_protocol_mismatch() {
-        FakeMember.Action released = FakeMember.Action.error(Error.newBuilder()
-                .setCode(ErrorCode.INVALID_ARGUMENT)
-                .setMessage("the txn has fields that this member does not know: the client is newer than the member"));
-        member.next(Request.BodyCase.TXN, released, released, released, released);
-
-        assertThatThrownBy(() ->
-                        db.add(Add.of("a", 1).withWindow(Put.TTL_MAX).atLeast(0).atMost(5)))
-                .isInstanceOf(ProtocolMismatchException.class)
-                .hasMessageContaining("log format 8");
-        assertThatThrownBy(() -> db.add("a", 1)).isInstanceOf(ProtocolMismatchException.class);
-        assertThatThrownBy(() -> db.txn(Txn.of(Txn.of(Put.of("a", "1").withTtl(Put.TTL_MAX)))))
-                .isInstanceOf(ProtocolMismatchException.class);
-        assertThatThrownBy(() -> db.txn(Txn.of(Put.of("a", "1")).withEtcdCompares()))
-                .isInstanceOf(InvalidArgumentException.class);
     }
 
     @Test

@@ -5,7 +5,6 @@ import static io.ratiskv.client.TestClients.stepped;
 import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.fake.FakeMember;
@@ -15,10 +14,8 @@ import io.ratiskv.protocol.RangeResponse;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Request.BodyCase;
 import io.ratiskv.protocol.Response;
-import io.ratiskv.protocol.Welcome;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -134,20 +131,6 @@ class LongReadTest {
         }
     }
 
-    @Test
-    void an_older_member_is_sent_no_cancellation() {
-        one.welcome(Welcome.newBuilder().setVersion(1));
-        try (KvClient db = stepped(untimed(one))) {
-            db.get("connected");
-            assertThatThrownBy(() -> db.withDeadline(Duration.ofMillis(200)).range(COUNT))
-                    .isInstanceOf(UnavailableException.class);
-
-            db.get("behind any cancellation");
-
-            assertThat(one.seen(BodyCase.CANCEL)).isEmpty();
-        }
-    }
-
     private List<Copy> running(FakeMember member) {
         return copies.stream()
                 .filter(copy -> copy.member() == member && !copy.isCancelled())
@@ -161,13 +144,11 @@ class LongReadTest {
 
     private FakeMember member() {
         Action hold = (member, request, out) -> copies.add(new Copy(member, request, out));
-        return FakeMember.start(new FakeStore())
-                .welcome(Welcome.newBuilder().setVersion(1).setCancelsReads(true))
-                .script(request -> {
-                    if (request.hasCancel()) {
-                        return Action.LOSE_REQUEST;
-                    }
-                    return request.getRange().getCountOnly() ? hold : Action.SERVE;
-                });
+        return FakeMember.start(new FakeStore()).script(request -> {
+            if (request.hasCancel()) {
+                return Action.LOSE_REQUEST;
+            }
+            return request.getRange().getCountOnly() ? hold : Action.SERVE;
+        });
     }
 }

@@ -3,14 +3,11 @@ package io.ratiskv.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ratiskv.client.fake.FakeMember.Action;
-import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Request.BodyCase;
 import java.time.Duration;
+import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Queue requests that the client or a member rejects. */
 class QueuesTest extends QueueFixture {
@@ -54,11 +51,8 @@ class QueuesTest extends QueueFixture {
                         e -> assertThat(e.field()).isEqualTo(field));
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"UNSUPPORTED_COMMAND", "INVALID_ARGUMENT"})
-    void declaring_takes_two_steps_where_members_refuse_a_conditional_definition(ErrorCode refusal) {
-        one.script(request -> request.getQueue().getIfAbsent() ? Action.error(refusal) : Action.SERVE);
-        two.script(request -> request.getQueue().getIfAbsent() ? Action.error(refusal) : Action.SERVE);
+    @Test
+    void declaring_never_changes_an_existing_queue() {
         AsyncQueues async = db.async().queues();
 
         assertThat(queues.declare(QueueSpec.of("new").messagesMax(1))).isTrue();
@@ -71,7 +65,8 @@ class QueuesTest extends QueueFixture {
 
     @Test
     void a_long_settlement_reason_is_truncated_at_a_character_boundary() {
-        ReceivedMessage message = new ReceivedMessage(Message.to("a"), 1, 1, 1, 0, "", 1);
+        ReceivedMessage message =
+                new ReceivedMessage(Message.to("a"), 1, 1, 1, 0, "", 1, Optional.empty(), Optional.empty());
         String reason =
                 Settlement.dead(message, "x" + "\uD83D\uDE00".repeat(300)).reason();
         assertThat(reason).isEqualTo("x" + "\uD83D\uDE00".repeat(255));

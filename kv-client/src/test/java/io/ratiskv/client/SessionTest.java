@@ -210,16 +210,6 @@ class SessionTest extends SessionFixture {
     }
 
     @Test
-    void listing_sessions_at_an_older_member_fails_with_advice_to_upgrade_it() {
-        member.script(request -> Action.error(ErrorCode.INVALID_ARGUMENT));
-        try (KvClient db = untimed(member).build()) {
-            assertThatThrownBy(() -> db.admin().sessions(10))
-                    .isInstanceOf(ProtocolMismatchException.class)
-                    .hasMessageContaining("does not list sessions; upgrade it");
-        }
-    }
-
-    @Test
     void a_write_whose_session_an_operator_closes_before_its_retry_is_unknown_and_applied_once() {
         try (KvClient db = untimed(member).build();
                 KvClient operator = untimed(member).build()) {

@@ -11,7 +11,6 @@ import io.ratiskv.client.fake.FakeStore;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
-import io.ratiskv.protocol.Welcome;
 import io.ratiskv.protocol.tls.LiveCertificates;
 import io.ratiskv.protocol.tls.LiveCertificates.Callers;
 import io.ratiskv.testing.tls.TestCertificates;
@@ -54,7 +53,6 @@ class TokenLoginTest {
                         new FakeStore(),
                         LiveCertificates.ofMember(directory, anybody -> true).context(Callers.ANYBODY),
                         0)
-                .welcome(Welcome.newBuilder().setVersion(1).setAcceptsJwt(true))
                 .script(request -> request.hasLogin() ? this::login : FakeMember.Action.SERVE);
     }
 
@@ -195,15 +193,6 @@ class TokenLoginTest {
             }
         }
         assertThat(presented()).containsOnly(token);
-    }
-
-    @Test
-    void an_older_member_does_not_get_the_token() {
-        member.welcome(Welcome.newBuilder().setVersion(1));
-        try (KvClient db = client().build()) {
-            assertDenied(db, "release 0.6");
-        }
-        assertThat(presented()).isEmpty();
     }
 
     private static void assertDenied(KvClient db, String reason) {

@@ -359,7 +359,7 @@ class TransactTest {
         TypedTransaction<String, Long> numbers = tx.view(Codec.TEXT, Codec.DECIMAL);
         assertThat(numbers.entry("n")).contains(new TypedKv.Entry<>("n", 7L, 0, expiry));
         tx.put("n", "8");
-        assertThat(numbers.entry("n")).contains(new TypedKv.Entry<>("n", 8L, 0));
+        assertThat(numbers.entry("n")).contains(new TypedKv.Entry<>("n", 8L, 0, Optional.empty()));
         assertThat(tx.get(key).orElseThrow().expiresAt()).isEmpty();
 
         Instant earliest = Instant.now().plus(Duration.ofHours(1));

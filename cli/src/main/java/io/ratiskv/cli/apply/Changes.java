@@ -39,8 +39,7 @@ public final class Changes {
      * @param object such as "role orders"
      * @param detail the affected part of the object; empty for the object itself
      */
-    public record Change(
-            String action, String object, String detail, Runnable request, Optional<String> addedUser) {
+    public record Change(String action, String object, String detail, Runnable request, Optional<String> addedUser) {
         @Override
         public String toString() {
             return String.join(" ", action, object, detail).strip();
@@ -243,12 +242,7 @@ public final class Changes {
             Unrouted before = present.topics.getOrDefault(name, Unrouted.REPORT);
             if (before != unrouted) {
                 String detail = "unrouted " + Syntax.word(before) + " -> " + Syntax.word(unrouted);
-                plan(
-                        Phase.ADD,
-                        "change",
-                        "topic " + name,
-                        detail,
-                        () -> queues.defineTopic(name, unrouted));
+                plan(Phase.ADD, "change", "topic " + name, detail, () -> queues.defineTopic(name, unrouted));
             }
         });
     }
@@ -370,12 +364,7 @@ public final class Changes {
             plan(leaving(name), "remove", object, "role " + role, () -> access.removeRoles(name, List.of(role)));
         }
         for (TokenSubject subject : without(user.subjects(), before.subjects())) {
-            plan(
-                    Phase.JOIN,
-                    "add",
-                    object,
-                    text(subject),
-                    () -> access.addTokenSubject(name, subject));
+            plan(Phase.JOIN, "add", object, text(subject), () -> access.addTokenSubject(name, subject));
         }
     }
 

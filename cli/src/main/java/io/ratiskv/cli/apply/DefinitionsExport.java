@@ -34,9 +34,7 @@ public final class DefinitionsExport {
                 all.queues.values().stream().collect(Collectors.groupingBy(QueueSpec::deadLetterQueue));
         all.queues.values().removeIf(queue -> isImplicit(queue, sources.getOrDefault(queue.name(), List.of())));
 
-        all.owners
-                .values()
-                .removeIf(owner -> owner.kind() == BindingOwner.Kind.USER && !owner.isCaller());
+        all.owners.values().removeIf(owner -> owner.kind() == BindingOwner.Kind.USER && !owner.isCaller());
         all.bindingsByQueue.values().forEach(bindings -> bindings.retainAll(all.owners.keySet()));
         all.bindingsByQueue.values().removeIf(List::isEmpty);
         Map<String, Object> file = new LinkedHashMap<>();

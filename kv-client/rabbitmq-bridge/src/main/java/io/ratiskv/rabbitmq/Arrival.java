@@ -9,8 +9,8 @@ import io.ratiskv.client.Message;
  * @param fingerprint see {@link Fingerprints#of}; empty if the message has no ID
  * @param idIsTaken whether a different message in the target queue has already used its ID
  */
-record Arrival(long tag, boolean redelivered, Message message, String fingerprint, boolean idIsTaken) {
+record Arrival(long tag, Message message, String fingerprint, boolean idIsTaken) {
     Arrival withTakenId() {
-        return new Arrival(tag, redelivered, message, fingerprint, true);
+        return new Arrival(tag, message, fingerprint, true);
     }
 }

@@ -8,7 +8,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -26,23 +25,11 @@ final class Fingerprints {
 
     /** Covers the queue in RabbitMQ, the id, the headers (and so the routing key and the properties), and the body. */
     static String of(String rabbitQueue, Message message) {
-        return digest(rabbitQueue, message, message.headers());
-    }
-
-    /** Covers only what bridges without {@link Receipts} store of a message. */
-    static String withoutOrigin(Message message) {
-        Map<String, String> headers = new TreeMap<>(message.headers());
-        headers.remove(MessageConverter.EXCHANGE);
-        headers.remove(MessageConverter.ROUTING_KEY);
-        return digest("", message, headers);
-    }
-
-    private static String digest(String rabbitQueue, Message message, Map<String, String> headers) {
         MessageDigest digest = sha256();
         add(digest, rabbitQueue.getBytes(UTF_8));
         add(digest, message.messageId().getBytes(UTF_8));
         add(digest, message.body().toArray());
-        new TreeMap<>(headers).forEach((name, value) -> {
+        new TreeMap<>(message.headers()).forEach((name, value) -> {
             if (!DELIVERY_HEADERS.contains(name)) {
                 add(digest, name.getBytes(UTF_8));
                 add(digest, value.getBytes(UTF_8));

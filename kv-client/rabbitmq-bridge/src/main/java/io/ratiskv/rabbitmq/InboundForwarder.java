@@ -150,8 +150,7 @@ final class InboundForwarder implements Forwarder {
                 Message message = converter.inbound(
                         route.queue(), envelope, properties, next.get().getBody());
                 String fingerprint = message.messageId().isEmpty() ? "" : Fingerprints.of(route.rabbitQueue(), message);
-                pending.add(
-                        new Arrival(envelope.getDeliveryTag(), envelope.isRedeliver(), message, fingerprint, false));
+                pending.add(new Arrival(envelope.getDeliveryTag(), message, fingerprint, false));
             } catch (InvalidRequestException invalid) {
                 Object count = properties.getHeaders() == null
                         ? null

@@ -32,7 +32,7 @@ final class MessageConverter {
 
     static final String EXCHANGE = PROPERTY + "exchange";
 
-    /** Also set where the message has a routing key, so that consumers find it at every log format. */
+    /** Also set where the message has a routing key. */
     static final String ROUTING_KEY = PROPERTY + "routing-key";
 
     /** The original id of a message that has a derived one. */

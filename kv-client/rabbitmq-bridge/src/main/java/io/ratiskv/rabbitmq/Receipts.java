@@ -8,13 +8,10 @@ import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.QueueInfo;
 import io.ratiskv.client.QueueNotFoundException;
 import io.ratiskv.client.QueueSpec;
-import io.ratiskv.client.QueuedMessage;
 import io.ratiskv.client.Queues;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +22,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The commit that sends a message also sends a receipt: an empty message to {@code QUEUE.bridge-receipts} that
  * expires immediately, and whose ID is the message's fingerprint. The cluster remembers that ID, and therefore rejects
- * a duplicate from any bridge. The message itself keeps its ID, which consumers and older bridges rely on, unless a
+ * a duplicate from any bridge. The message itself keeps its ID, which consumers rely on, unless a
  * different message has already used it.
  *
  * <p>Without a receipt queue, the fingerprint replaces the ID of every message. Not thread-safe.
@@ -35,22 +32,11 @@ final class Receipts {
     private static final String SUFFIX = ".bridge-receipts";
     private static final Duration TIME_TO_LIVE = Duration.ofMillis(1);
 
-    /** How many of the cluster's newest messages are searched for a copy that has no receipt. */
-    private static final int SEARCHED_IDS_MAX = 10_000;
-
-    private static final int PAGE = 1_000;
-
     private final Queues queues;
     private final String target;
     private final String queue;
 
     private @Nullable String unavailable;
-    /**
-     * Fingerprints of the target's messages without a receipt, up to {@link #searchedId}; cleared by {@link #prepare}.
-     */
-    private final Set<String> found = new HashSet<>();
-
-    private long searchedId;
 
     Receipts(Queues queues, String target) {
         this.queues = queues;
@@ -60,8 +46,7 @@ final class Receipts {
 
     /** Creates the receipt queue, or gives it the dedupe time that the target has now. */
     void prepare() {
-        found.clear();
-        searchedId = 0;
+
         try {
             defineIfAllowed();
             queues.send(emptyReceipt());
@@ -119,33 +104,6 @@ final class Receipts {
 
     /** Whether the message, which was rejected in a commit of its own, is certainly a duplicate. */
     boolean isCopy(Arrival arrival, DuplicateMessageException refusal) {
-        boolean fingerprintIsKnown = refusal.queue().equals(queue) || arrival.idIsTaken() || unavailable != null;
-        return fingerprintIsKnown || (arrival.redelivered() && isInTarget(arrival.message()));
-    }
-
-    /**
-     * An older bridge writes no receipts: the only evidence of its commit is the message itself, until that is
-     * consumed.
-     */
-    private boolean isInTarget(Message message) {
-        // Message numbers increase across all queues.
-        long newestId = queues.send(emptyReceipt());
-        searchedId = Math.max(searchedId, newestId - SEARCHED_IDS_MAX);
-        try {
-            while (searchedId < newestId) {
-                List<QueuedMessage> page = queues.peek(target, searchedId, PAGE);
-                for (QueuedMessage queued : page) {
-                    Message sent = queued.sent();
-                    if (!sent.messageId().isEmpty() && !sent.headers().containsKey(MessageConverter.EXCHANGE)) {
-                        found.add(Fingerprints.withoutOrigin(sent));
-                    }
-                }
-                searchedId =
-                        page.isEmpty() ? newestId : page.get(page.size() - 1).id();
-            }
-        } catch (PermissionDeniedException noEvidence) {
-            return false;
-        }
-        return found.contains(Fingerprints.withoutOrigin(message));
+        return refusal.queue().equals(queue) || arrival.idIsTaken() || unavailable != null;
     }
 }

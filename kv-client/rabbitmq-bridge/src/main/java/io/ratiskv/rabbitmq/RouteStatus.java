@@ -31,19 +31,6 @@ public record RouteStatus(
         long withoutId,
         Duration stalled,
         int skipped) {
-    /** Creates a status without a stall and without skipped messages. */
-    public RouteStatus(
-            Route route,
-            State state,
-            Optional<String> problem,
-            long carried,
-            long returned,
-            long duplicates,
-            long rejected,
-            long withoutId) {
-        this(route, state, problem, carried, returned, duplicates, rejected, withoutId, Duration.ZERO, 0);
-    }
-
     /** The state of a route. */
     public enum State {
         /** The route is connecting to RabbitMQ, or is waiting for the {@link #problem} to be solved. */

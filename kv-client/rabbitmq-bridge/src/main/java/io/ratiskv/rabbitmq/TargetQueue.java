@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.ratiskv.client.DuplicateMessageException;
 import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.History;
-import io.ratiskv.client.InvalidArgumentException;
-import io.ratiskv.client.InvalidRequestException;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Message;
@@ -14,7 +12,6 @@ import io.ratiskv.client.Op;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.client.OutcomeUnknownException;
 import io.ratiskv.client.PermissionDeniedException;
-import io.ratiskv.client.ProtocolMismatchException;
 import io.ratiskv.client.QueueFullException;
 import io.ratiskv.client.QueueNotFoundException;
 import io.ratiskv.client.Resolution;
@@ -29,7 +26,7 @@ import java.util.concurrent.CountDownLatch;
 
 /** Commits the messages of an inbound route to the cluster's queue. Not thread-safe. */
 final class TargetQueue {
-    /** How soon a changed dedupe time, permission or log format takes effect. */
+    /** How soon a changed dedupe time or permission takes effect. */
     private static final long REFRESH_NANOS = Duration.ofMinutes(1).toNanos();
 
     private static final long RESOLVE_NANOS_MAX = Duration.ofMinutes(5).toNanos();
@@ -46,7 +43,6 @@ final class TargetQueue {
 
     private long refreshNanos = System.nanoTime();
     private boolean receiptsArePrepared;
-    private boolean takesRoutingKeys = true;
 
     /** The value of {@link KvClient#historyChanges} at which the cluster was found not to be paused. */
     private long unpausedAt = -1;
@@ -69,7 +65,6 @@ final class TargetQueue {
         if (System.nanoTime() - refreshNanos > REFRESH_NANOS) {
             refreshNanos = System.nanoTime();
             receiptsArePrepared = false;
-            takesRoutingKeys = true;
         }
         List<Message> messages = new ArrayList<>();
         for (Arrival arrival : batch) {
@@ -81,7 +76,7 @@ final class TargetQueue {
             }
         }
         try {
-            sendWithKeysIfPossible(messages);
+            send(messages);
         } catch (QueueNotFoundException missing) {
             receiptsArePrepared = false;
             throw missing;
@@ -98,19 +93,11 @@ final class TargetQueue {
      */
     private void requireUnpaused() {
         long changes = db.historyChanges();
-        if (changes != unpausedAt && history().acceptance() == History.Acceptance.PAUSED) {
+        if (changes != unpausedAt && db.admin().history().acceptance() == History.Acceptance.PAUSED) {
             throw new UnavailableException(
                     "it is paused after a restore, until 'kvctl restore accept'", List.of(), null);
         }
         unpausedAt = changes;
-    }
-
-    private History history() {
-        try {
-            return db.admin().history();
-        } catch (UnsupportedOperationException writtenForAnEarlierRelease) {
-            return History.UNKNOWN;
-        }
     }
 
     private void prepareReceipts() {
@@ -118,27 +105,6 @@ final class TargetQueue {
             receipts.prepare();
             receiptsArePrepared = true;
             receipts.problem().ifPresent(monitor::messageProblem);
-        }
-    }
-
-    /**
-     * Below log format 5 the cluster refuses routing keys, and older members report the field as an invalid argument.
-     */
-    private void sendWithKeysIfPossible(List<Message> messages) throws InterruptedException {
-        if (takesRoutingKeys
-                && messages.stream().anyMatch(message -> !message.routingKey().isEmpty())) {
-            try {
-                send(messages);
-                return;
-            } catch (ProtocolMismatchException | InvalidArgumentException refused) {
-                takesRoutingKeys = false;
-            }
-        }
-        try {
-            send(messages.stream().map(message -> message.routingKey("")).toList());
-        } catch (InvalidRequestException notBecauseOfKeys) {
-            takesRoutingKeys = true;
-            throw notBecauseOfKeys;
         }
     }
 

@@ -38,7 +38,7 @@ class MessageConverterTest {
     }
 
     private static ReceivedMessage received(Message message) {
-        return new ReceivedMessage(message, 42, 7, 1, 0, "", 9);
+        return new ReceivedMessage(message, 42, 7, 1, 0, "", 9, Optional.empty(), Optional.empty());
     }
 
     @Test
@@ -70,8 +70,8 @@ class MessageConverterTest {
     void a_row_that_is_sent_again_after_a_restore_has_the_same_id() {
         Origin origin = Origin.named("row", Instant.EPOCH);
         Message sent = Message.to("orders");
-        ReceivedMessage before = new ReceivedMessage(sent, 42, 7, 1, 0, "", 9, Optional.of(origin));
-        ReceivedMessage after = new ReceivedMessage(sent, 99, 8, 1, 0, "", 9, Optional.of(origin));
+        ReceivedMessage before = new ReceivedMessage(sent, 42, 7, 1, 0, "", 9, Optional.of(origin), Optional.empty());
+        ReceivedMessage after = new ReceivedMessage(sent, 99, 8, 1, 0, "", 9, Optional.of(origin), Optional.empty());
 
         assertThat(new MessageConverter("shop-2").outbound(after, "orders", 0).getMessageId())
                 .isEqualTo(outbound(before).getMessageId())

@@ -45,7 +45,8 @@ class PublicationTrackerTest {
     }
 
     private void add(long id, int deliveries, String reason) {
-        ReceivedMessage message = new ReceivedMessage(Message.to("orders"), id, 1, deliveries, 0, reason, id);
+        ReceivedMessage message = new ReceivedMessage(
+                Message.to("orders"), id, 1, deliveries, 0, reason, id, Optional.empty(), Optional.empty());
         AsyncDelivery delivery = (AsyncDelivery) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {AsyncDelivery.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("message")) {

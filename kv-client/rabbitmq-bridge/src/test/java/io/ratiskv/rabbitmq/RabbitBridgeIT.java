@@ -262,26 +262,6 @@ class RabbitBridgeIT {
     }
 
     @Test
-    void a_redelivery_of_what_an_older_bridge_has_committed_is_dropped() throws Exception {
-        queue("upgraded", Map.of());
-        db.queues()
-                .send(Message.to("upgraded")
-                        .messageId("1")
-                        .header("amqp.content-type", "application/octet-stream")
-                        .body("committed"));
-        try (Connection connection = broker().newConnection()) {
-            Channel channel = connection.createChannel();
-            channel.basicPublish("", "upgraded", withId("1"), "committed".getBytes(UTF_8));
-            channel.basicPublish("", "upgraded", withId("1"), "other".getBytes(UTF_8));
-            deliverAndRequeue(connection, "upgraded", 2);
-        }
-        try (RabbitBridge bridge = bridge(InboundRoute.from("upgraded"))) {
-            await().until(() -> status(bridge).carried() + status(bridge).duplicates() == 2);
-        }
-        assertThat(messages("upgraded")).extracting(Message::bodyText).containsExactly("committed", "other");
-    }
-
-    @Test
     void an_outbound_message_that_returns_to_its_source_queue_is_not_dropped_as_a_duplicate() throws Exception {
         queue("undone", Map.of());
         db.queues()

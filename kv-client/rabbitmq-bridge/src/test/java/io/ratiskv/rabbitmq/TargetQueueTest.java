@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ratiskv.client.Admin;
 import io.ratiskv.client.History;
 import io.ratiskv.client.History.Acceptance;
-import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.PermissionDeniedException;
@@ -18,7 +17,6 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 class TargetQueueTest {
@@ -35,16 +33,16 @@ class TargetQueueTest {
     }
 
     /**
-     * Returns the target queue of a cluster that has no receipt queue, and that rejects the given messages as invalid.
+     * Returns the target queue of a cluster that has no receipt queue.
      */
-    private TargetQueue target(Predicate<Message> invalid) {
+    private TargetQueue target() {
         Queues queues = fake(Queues.class, (proxy, method, arguments) -> {
             throw new QueueNotFoundException("there is no such queue", "orders.bridge-receipts", null);
         });
-        return target(queues, invalid);
+        return target(queues);
     }
 
-    private TargetQueue target(Queues queues, Predicate<Message> invalid) {
+    private TargetQueue target(Queues queues) {
         KvClient db = fake(KvClient.class, (proxy, method, arguments) -> {
             if (method.getName().equals("queues")) {
                 return queues;
@@ -58,9 +56,6 @@ class TargetQueueTest {
             }
             List<Message> messages = ((Txn) arguments[0])
                     .success().stream().map(Message.class::cast).toList();
-            if (messages.stream().anyMatch(invalid)) {
-                throw new InvalidArgumentException("send", "is refused");
-            }
             committed.addAll(messages);
             return null;
         });
@@ -69,12 +64,12 @@ class TargetQueueTest {
     }
 
     private static List<Arrival> batch(Message message) {
-        return List.of(new Arrival(1, false, message, message.messageId().isEmpty() ? "" : "hash", false));
+        return List.of(new Arrival(1, message, message.messageId().isEmpty() ? "" : "hash", false));
     }
 
     @Test
     void a_cluster_that_is_paused_after_a_restore_gets_no_message_until_the_acceptance() throws InterruptedException {
-        TargetQueue target = target(message -> false);
+        TargetQueue target = target();
         target.commit(batch(KEYED.body("before")));
         historyChanges++;
         acceptance = Acceptance.PAUSED;
@@ -87,21 +82,6 @@ class TargetQueueTest {
     }
 
     @Test
-    void a_cluster_that_refuses_routing_keys_gets_the_message_without_one() throws InterruptedException {
-        target(message -> !message.routingKey().isEmpty()).commit(batch(KEYED));
-        assertThat(committed).containsExactly(Message.to("orders"));
-    }
-
-    @Test
-    void an_invalid_message_does_not_disable_routing_keys_for_later_messages() throws InterruptedException {
-        TargetQueue target = target(message -> message.bodyText().equals("invalid"));
-        assertThatThrownBy(() -> target.commit(batch(KEYED.body("invalid"))))
-                .isInstanceOf(InvalidArgumentException.class);
-        target.commit(batch(KEYED));
-        assertThat(committed).containsExactly(KEYED);
-    }
-
-    @Test
     void messages_keep_their_ids_after_a_refusal_has_ended() throws InterruptedException {
         Queues queues = fake(Queues.class, (proxy, method, arguments) -> {
             if (disabled || !method.getName().equals("send")) {
@@ -109,7 +89,7 @@ class TargetQueueTest {
             }
             return 1L;
         });
-        TargetQueue target = target(queues, message -> false);
+        TargetQueue target = target(queues);
         disabled = true;
         assertThatThrownBy(() -> target.commit(batch(KEYED.messageId("7"))))
                 .isInstanceOf(PermissionDeniedException.class);
@@ -123,7 +103,7 @@ class TargetQueueTest {
     @Test
     void without_a_receipt_queue_the_fingerprint_replaces_the_id_and_the_route_reports_a_problem()
             throws InterruptedException {
-        target(message -> false).commit(batch(KEYED.messageId("7")));
+        target().commit(batch(KEYED.messageId("7")));
         assertThat(committed).containsExactly(KEYED.messageId("amqp:hash").header("amqp.message-id", "7"));
         assertThat(monitor.status().problem().orElseThrow()).contains("orders.bridge-receipts");
     }

@@ -23,7 +23,6 @@ import io.ratiskv.client.MemberStatus;
 import io.ratiskv.client.MembershipChange;
 import io.ratiskv.client.MembershipProgress;
 import io.ratiskv.client.ProtectedRange;
-import io.ratiskv.client.ProtocolMismatchException;
 import io.ratiskv.client.Queues;
 import io.ratiskv.client.RequestId;
 import io.ratiskv.client.Resolution;
@@ -302,7 +301,7 @@ public final class BlockingKvClient extends BlockingKv implements KvClient, Know
 
         @Override
         public RevisionTimes revisionTimes() {
-            return callIfKnown(AdminRpcs.revisionTimes(), "record when revisions were written");
+            return call(AdminRpcs.revisionTimes());
         }
 
         @Override
@@ -310,7 +309,7 @@ public final class BlockingKvClient extends BlockingKv implements KvClient, Know
             if (limit < 1 || limit > SESSIONS_LISTED_MAX) {
                 throw new InvalidArgumentException("limit", "must be 1 to " + SESSIONS_LISTED_MAX + ", is " + limit);
             }
-            return callIfKnown(AdminRpcs.sessions(limit), "list sessions");
+            return call(AdminRpcs.sessions(limit));
         }
 
         @Override
@@ -326,18 +325,6 @@ public final class BlockingKvClient extends BlockingKv implements KvClient, Know
                 return true;
             } catch (UnavailableException | ClientClosedException unanswered) {
                 throw unanswered.ofUnfinishedChange();
-            }
-        }
-
-        /** For a request that has no invalid arguments, so that only a member that does not know it reports one. */
-        private <T> T callIfKnown(Rpc<T> rpc, String feature) {
-            try {
-                return call(rpc);
-            } catch (InvalidArgumentException unknownRequest) {
-                ProtocolMismatchException tooOld = new ProtocolMismatchException(
-                        "the member runs a version that does not " + feature + "; upgrade it");
-                tooOld.addSuppressed(unknownRequest);
-                throw tooOld;
             }
         }
 

@@ -52,7 +52,7 @@ final class Carrier {
     /** Bounds the memory for refused messages. One is enough to keep the route reported as blocked. */
     private static final int REFUSALS_MAX = 100;
 
-    /** Each release counts a delivery, and below log format 5 a message becomes a dead letter after 1,000 of them. */
+    /** How long a blocked route keeps its messages before it releases them, which costs a write at the source. */
     private static final Duration HOLD_MAX = Duration.ofHours(12);
 
     private final LinkRoute route;

@@ -38,7 +38,7 @@ final class ClientTarget implements Target {
 
     @Override
     public boolean isPaused() {
-        return ClusterIdentity.historyOf(db).acceptance() == History.Acceptance.PAUSED;
+        return db.admin().history().acceptance() == History.Acceptance.PAUSED;
     }
 
     @Override

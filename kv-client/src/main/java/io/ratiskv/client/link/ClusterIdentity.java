@@ -1,6 +1,5 @@
 package io.ratiskv.client.link;
 
-import io.ratiskv.client.History;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Member;
 import java.util.Collections;
@@ -29,17 +28,10 @@ record ClusterIdentity(String name, List<String> incarnations, String historyId)
                 .sorted()
                 .toList();
         boolean unchanged = last != null && !incarnations.isEmpty() && incarnations.equals(last.incarnations);
-        String historyId =
-                last != null && unchanged ? last.historyId : historyOf(db).id();
+        String historyId = last != null && unchanged
+                ? last.historyId
+                : db.admin().history().id();
         return new ClusterIdentity(name, incarnations, historyId);
-    }
-
-    static History historyOf(KvClient db) {
-        try {
-            return db.admin().history();
-        } catch (UnsupportedOperationException writtenForAnEarlierRelease) {
-            return History.UNKNOWN;
-        }
     }
 
     boolean isSameCluster(ClusterIdentity other) {

@@ -10,7 +10,6 @@ import io.ratiskv.client.Kv;
 import io.ratiskv.client.NotANumberException;
 import io.ratiskv.client.OverflowException;
 import io.ratiskv.client.PermissionDeniedException;
-import io.ratiskv.client.ProtocolMismatchException;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.Transaction;
@@ -31,9 +30,9 @@ import java.util.function.LongUnaryOperator;
  * <p><b>Keys.</b> {@code KEY} holds the number as decimal text. An absent key counts as 0. An update keeps the
  * key's time to live, and detaches it from a lease.
  *
- * <p><b>Limits.</b> An addition is one {@link Add}, which never conflicts. Any other update, and an addition before the
- * cluster uses log format 7, is a transaction that reads and writes the key. It is retried after a concurrent update
- * until the deadline of {@code db}, and then throws {@code ConflictException}.
+ * <p><b>Limits.</b> An addition is one {@link Add}, which never conflicts. Any other update is a transaction that reads
+ * and writes the key. It is retried after a concurrent update until the deadline of {@code db}, and then throws
+ * {@code ConflictException}.
  */
 public final class AtomicCounter {
     private final Kv db;
@@ -78,8 +77,8 @@ public final class AtomicCounter {
         TxnResult result;
         try {
             result = db.txn(add);
-        } catch (ProtocolMismatchException | NotANumberException | OverflowException notApplied) {
-            // The transaction needs no newer log format, and reports a bad number with the exceptions of Java.
+        } catch (NotANumberException | OverflowException notApplied) {
+            // The transaction reports a bad number with the exceptions of Java.
             return updateAndGet(sum);
         }
         return result.succeeded() ? result.add(0).value() : updateAndGet(sum);

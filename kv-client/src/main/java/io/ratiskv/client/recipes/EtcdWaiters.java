@@ -14,7 +14,7 @@ import io.ratiskv.client.WaiterSelector;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.WatchStream;
-import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -27,14 +27,10 @@ import java.util.regex.Pattern;
  * <p>A key counts only if it is named after the lease to which it is attached, without leading zeros. That excludes an
  * application's own keys, and those of longer names.
  *
- * <p>Each request has a {@link WaiterSelector}. A member that supports it returns only keys on leases of a gateway, in
- * one response. A member of release 0.4 returns the pages of the whole range, in which keys on any lease count. Both
- * include every holder whose lease a gateway has granted, so its exclusion does not depend on which member responds.
+ * <p>Each request has a {@link WaiterSelector}, for which a member returns only the first and the last waiter on a lease
+ * of a gateway.
  */
 final class EtcdWaiters {
-    /** For members of release 0.4. Large, because the range may also contain an application's keys. */
-    private static final int PAGE = 1000;
-
     /** A lease that the store has numbered is at least 2^32. */
     private static final Pattern GIVEN_LEASE = Pattern.compile("[1-9a-f][0-9a-f]{8,15}");
 
@@ -84,10 +80,7 @@ final class EtcdWaiters {
                 && GIVEN_LEASE.matcher(id).matches();
     }
 
-    /**
-     * Returns the last waiter whose key was created before {@code revision}. Such keys can only disappear, so the pages
-     * need not be of one revision.
-     */
+    /** Returns the last waiter whose key was created before {@code revision}. */
     Participants.Found lastBefore(KvClient db, long revision) {
         Range earlier = Range.ofWaiters(selector).createdBetween(0, revision == Long.MAX_VALUE ? 0 : revision - 1);
         return find(db, earlier, true);
@@ -144,42 +137,12 @@ final class EtcdWaiters {
         }
     }
 
-    /**
-     * Reads in the order of keys, because a member scans the whole range for each page of any other order. The pages of
-     * a search for the oldest key are of one revision.
-     */
-    private Participants.Found find(KvClient db, Range all, boolean newest) {
-        Range rest = all.withKeysOnly().limit(PAGE);
-        KeyValue found = null;
-        long foundAt = 0;
-        while (true) {
-            RangeResult page = readPage(db, rest);
-            for (KeyValue entry : page.entries()) {
-                if (contains(entry) && (found == null || newest == (entry.createRevision() > found.createRevision()))) {
-                    found = entry;
-                    foundAt = page.revision();
-                }
-            }
-            Optional<Bytes> next = page.nextKey();
-            if (next.isEmpty()) {
-                return new Participants.Found(Optional.ofNullable(found), found == null ? page.revision() : foundAt);
-            }
-            rest = rest.over(
-                    new KeyRange(skippingLongerName(next.get()), all.keys().end()));
-            if (!newest) {
-                rest = rest.atRevision(page.revision());
-            }
-        }
-    }
-
-    /** Returns the end of {@code NAME/x/} for a key under that prefix, and otherwise the key. */
-    private Bytes skippingLongerName(Bytes key) {
-        int slash = afterPrefix(key).indexOf('/');
-        if (slash < 0) {
-            return key;
-        }
-        byte[] longerName = Arrays.copyOf(key.toArray(), prefix.length() + slash + 1);
-        return Bytes.of(longerName).prefixEnd();
+    private Participants.Found find(KvClient db, Range waiters, boolean newest) {
+        RangeResult result = readWaiters(db, waiters.withKeysOnly());
+        Comparator<KeyValue> byAge = Comparator.comparingLong(KeyValue::createRevision);
+        return new Participants.Found(
+                result.entries().stream().filter(this::contains).min(newest ? byAge.reversed() : byAge),
+                result.revision());
     }
 
     /** Has one character for each byte. */
@@ -191,7 +154,7 @@ final class EtcdWaiters {
      * A member chooses whether to reveal the keys before it authorizes the read, and so denies it if the user loses the
      * grant in between. It then serves the second request without revealing them.
      */
-    private RangeResult readPage(KvClient db, Range waiters) {
+    private RangeResult readWaiters(KvClient db, Range waiters) {
         try {
             return read(db, waiters);
         } catch (PermissionDeniedException possiblyNarrowed) {
@@ -203,10 +166,8 @@ final class EtcdWaiters {
         try {
             return db.range(range.consistency(Consistency.LINEARIZABLE));
         } catch (PermissionDeniedException denied) {
-            String name = selector.name();
-            String message = "'" + name
-                    + "' needs 'read' on its own keys, or with members of release 0.4 'read' on the whole prefix '"
-                    + name + "/', to see holders at a gateway: " + denied.getMessage();
+            String message = "'" + selector.name() + "' needs 'read' on its own keys, to see holders at a gateway: "
+                    + denied.getMessage();
             throw new PermissionDeniedException(message, null).initDetail(denied.detail());
         }
     }

@@ -207,7 +207,7 @@ public final class JdbcInbox {
             long until = repeatsUntil.getOrDefault(origin, 0L);
             if (!known.containsKey(id) && !known.containsKey(origin)) {
                 fresh.add(message);
-                // A process of release 0.3 that gets the next delivery knows only the id.
+                // The id distinguishes a redelivery from a repetition by the sender.
                 known.put(id, now);
                 known.put(origin, Math.max(now, until));
                 Stream.of(id, origin)

@@ -134,7 +134,7 @@ final class QueueJoin {
     private Optional<KnownGrants.Reader> wideReader() {
         List<KeyRange> keys = new ArrayList<>(besideQueue(true));
         keys.add(queue.keys());
-        return narrow ? Optional.empty() : KnownGrants.of(db).readerOf(keys).filter(any -> support.skipsDeletedKeys());
+        return narrow ? Optional.empty() : KnownGrants.of(db).readerOf(keys);
     }
 
     private List<KeyRange> besideQueue(boolean wide) {
@@ -158,7 +158,7 @@ final class QueueJoin {
             txn = txn.and(isEmpty(blockers.range()))
                     .otherwise(blockers.query(blockers.range()).limit(1));
         }
-        boolean reads = support.skipsDeletedKeys() && !QueueMirror.isFollowed(queue, watched(wide));
+        boolean reads = !QueueMirror.isFollowed(queue, watched(wide));
         return reads ? txn.then(blockers.query(blockers.range()).limit(ENTRIES_MAX)) : txn;
     }
 

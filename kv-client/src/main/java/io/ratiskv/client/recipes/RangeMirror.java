@@ -65,14 +65,14 @@ final class RangeMirror<T> implements WatchListener {
 
     @Override
     public void told(WatchItem item) {
-        // No exhaustive switch over sealed types on Java 17.
-        if (item instanceof WatchItem.Snapshot part) {
-            arrived(part.revision(), part.entries(), part.last());
-        } else if (item instanceof WatchItem.Reset part) {
-            arrived(part.revision(), part.entries(), part.last());
-        } else if (item instanceof WatchItem.Changes changes) {
-            changes.events().forEach(this::apply);
-            report();
+        switch (item) {
+            case WatchItem.Snapshot part -> arrived(part.revision(), part.entries(), part.last());
+            case WatchItem.Reset part -> arrived(part.revision(), part.entries(), part.last());
+            case WatchItem.Changes changes -> {
+                changes.events().forEach(this::apply);
+                report();
+            }
+            case WatchItem.Progress _ -> {}
         }
     }
 

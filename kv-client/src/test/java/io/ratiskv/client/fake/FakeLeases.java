@@ -33,7 +33,6 @@ public final class FakeLeases {
     private final List<ProtectedRange> ranges = new ArrayList<>();
     private long lastId = 100;
     private long granted;
-    private boolean numbersGrants = true;
 
     /** A decision against a request. */
     static final class Refused extends RuntimeException {
@@ -61,11 +60,6 @@ public final class FakeLeases {
     /** It ends as its time would end it. */
     public synchronized void end(long id) {
         ttls.remove(id);
-    }
-
-    /** Behaves like an older member: grants have no number, and requests must not contain one. */
-    public synchronized void numberNoGrants() {
-        numbersGrants = false;
     }
 
     synchronized void serve(Request request, Response.Builder response) {
@@ -99,7 +93,7 @@ public final class FakeLeases {
         if (ttls.putIfAbsent(id, grant.getTtlMs()) != null) {
             throw new Refused(ErrorCode.LEASE_EXISTS);
         }
-        grants.put(id, numbersGrants ? ++granted : 0);
+        grants.put(id, ++granted);
         return LeaseGrantResponse.newBuilder()
                 .setId(id)
                 .setTtlMs(grant.getTtlMs())
@@ -108,9 +102,6 @@ public final class FakeLeases {
     }
 
     private LeaseKeepAliveResponse keepAlive(LeaseKeepAliveRequest request) {
-        if (!numbersGrants && request.getGrantsCount() > 0) {
-            throw new Refused(ErrorCode.INVALID_ARGUMENT);
-        }
         LeaseKeepAliveResponse.Builder answer = LeaseKeepAliveResponse.newBuilder();
         for (int i = 0; i < request.getIdsCount(); i++) {
             long id = request.getIds(i);
@@ -144,7 +135,10 @@ public final class FakeLeases {
     private LeaseListResponse list(LeaseListRequest list) {
         LeaseListResponse.Builder answer = LeaseListResponse.newBuilder();
         for (var entry : ttls.tailMap(list.getAfter(), false).entrySet()) {
-            if (answer.getLeasesCount() == PAGE) {
+            if (list.getIdsCount() > 0 && !list.getIdsList().contains(entry.getKey())) {
+                continue;
+            }
+            if (list.getIdsCount() == 0 && answer.getLeasesCount() == PAGE) {
                 return answer.setMore(true).build();
             }
             answer.addLeases(status(entry.getKey(), entry.getValue()));

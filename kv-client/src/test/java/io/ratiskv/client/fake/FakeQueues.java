@@ -26,8 +26,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Serves the requests for queues: first in, first out, without groups, times or dead letters. A failed message is
- * redelivered immediately. Guarded by the store.
+ * Serves the requests for queues: first in, first out, without groups, timeouts or dead letters. A failed message is
+ * redelivered immediately, and a postponed one after its delay. Guarded by the store.
  */
 public final class FakeQueues {
     private static final long HANDLER_MILLIS_DEFAULT = 600_000;
@@ -36,7 +36,6 @@ public final class FakeQueues {
     /** The last extension of each token. */
     private final Map<Long, Long> extensions = new TreeMap<>();
 
-    boolean reportsHandlerTime = true;
     int peeks;
 
     /** A message; its token is 0 while no consumer has it. */
@@ -51,6 +50,7 @@ public final class FakeQueues {
         private final Map<String, QueueSpec> queues = new TreeMap<>();
         private final TreeMap<Long, Place> messages = new TreeMap<>();
         private final TreeMap<Long, ConsumerRequest> consumers = new TreeMap<>();
+        private final Map<Long, Long> postponedUntilNanos = new TreeMap<>();
         private long lastId;
         private long lastToken;
 
@@ -59,6 +59,7 @@ public final class FakeQueues {
             copy.queues.putAll(queues);
             copy.messages.putAll(messages);
             copy.consumers.putAll(consumers);
+            copy.postponedUntilNanos.putAll(postponedUntilNanos);
             copy.lastId = lastId;
             copy.lastToken = lastToken;
             return copy;
@@ -151,7 +152,10 @@ public final class FakeQueues {
         switch (request.getKind()) {
             case DONE, DEAD -> state.messages.remove(found.getKey());
             case RETRY -> state.messages.put(found.getKey(), place.free(place.failures() + 1));
-            case RELEASE -> state.messages.put(found.getKey(), place.free(place.failures()));
+            case RELEASE -> {
+                state.messages.put(found.getKey(), place.free(place.failures()));
+                state.postponedUntilNanos.put(found.getKey(), System.nanoTime() + request.getMillis() * 1_000_000);
+            }
             case EXTEND -> extensions.put(request.getToken(), request.getMillis());
             case UNRECOGNIZED -> {}
         }
@@ -178,13 +182,23 @@ public final class FakeQueues {
                 .forEach(consumer -> end(consumer.getId()));
     }
 
+    /** The time until the next postponed message is due. */
+    long nanosUntilDue() {
+        return state.postponedUntilNanos.values().stream()
+                .mapToLong(until -> until - System.nanoTime())
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
     /** After each command, as the real ones. */
     void handOut() {
+        state.postponedUntilNanos.values().removeIf(until -> until - System.nanoTime() <= 0);
         for (ConsumerRequest consumer : state.consumers.values()) {
             for (Map.Entry<Long, Place> entry : state.messages.entrySet()) {
                 Place place = entry.getValue();
-                boolean wanted =
-                        place.token() == 0 && place.message().getQueue().equals(consumer.getQueue());
+                boolean wanted = place.token() == 0
+                        && !state.postponedUntilNanos.containsKey(entry.getKey())
+                        && place.message().getQueue().equals(consumer.getQueue());
                 if (wanted && held(consumer.getId()).size() < consumer.getPrefetch()) {
                     entry.setValue(new Place(
                             place.message(), place.revision(), place.failures(), ++state.lastToken, consumer.getId()));
@@ -215,7 +229,7 @@ public final class FakeQueues {
         NavigableMap<Long, DeliveredMessage> held = held(request.getConsumer());
         List<Long> gone = new ArrayList<>(request.getTokensList());
         gone.removeAll(held.keySet());
-        boolean reports = reportsHandlerTime && held.higherKey(request.getAfterToken()) != null;
+        boolean reports = held.higherKey(request.getAfterToken()) != null;
         return TakeResponse.newBuilder()
                 .setHandlerMs(
                         reports

@@ -137,9 +137,11 @@ public final class FakeStore {
     synchronized Response take(Request request) throws InterruptedException {
         long endNanos = System.nanoTime()
                 + TimeUnit.MILLISECONDS.toNanos(request.getTake().getWaitMs());
+        queues.handOut();
         TakeResponse taken = queues.take(request.getTake());
         while (taken.equals(TakeResponse.getDefaultInstance()) && endNanos - System.nanoTime() > 0) {
-            TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
+            TimeUnit.NANOSECONDS.timedWait(this, Math.min(endNanos - System.nanoTime(), queues.nanosUntilDue()));
+            queues.handOut();
             taken = queues.take(request.getTake());
         }
         return Response.newBuilder().setTake(taken).build();
@@ -158,11 +160,6 @@ public final class FakeStore {
         queues.timeOut(body);
         queues.handOut();
         notifyAll();
-    }
-
-    /** Older members do not send the handler time with their deliveries. */
-    public synchronized void reportHandlerTime(boolean reports) {
-        queues.reportsHandlerTime = reports;
     }
 
     public synchronized int peeks() {
@@ -337,7 +334,7 @@ public final class FakeStore {
         return end.equals(TO_THE_LAST) ? state.tailMap(start, true) : state.subMap(start, true, end, false);
     }
 
-    /** Sets how many further ranges of a request are served; 0 for a member of release 0.5. */
+    /** Sets how many further ranges of a request are served. */
     public void serveFurther(int rangesMax) {
         furtherMax = rangesMax;
     }

@@ -33,6 +33,12 @@ public final class UntimedCluster {
                 1 << 20,
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
         return new ConnectedCluster(settings, InetAddress::getAllByName, TIMEOUT, SteppedTime::stopped);
     }

@@ -201,7 +201,8 @@ final class ModelClusters {
                             0,
                             "",
                             queued.token,
-                            Origin.of(queued.message)));
+                            Origin.of(queued.message),
+                            Optional.empty()));
                 }
             }
         }

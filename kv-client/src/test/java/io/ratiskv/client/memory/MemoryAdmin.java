@@ -1,11 +1,15 @@
 package io.ratiskv.client.memory;
 
 import io.ratiskv.client.Admin;
+import io.ratiskv.client.ArchiveSource;
 import io.ratiskv.client.Backup;
+import io.ratiskv.client.BackupCheck;
 import io.ratiskv.client.BackupProgress;
 import io.ratiskv.client.CompactResult;
+import io.ratiskv.client.History;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.Member;
+import io.ratiskv.client.MemberFigures;
 import io.ratiskv.client.MemberRole;
 import io.ratiskv.client.MemberSpace;
 import io.ratiskv.client.MemberStatus;
@@ -13,15 +17,19 @@ import io.ratiskv.client.MembershipChange;
 import io.ratiskv.client.MembershipException;
 import io.ratiskv.client.MembershipProgress;
 import io.ratiskv.client.ProtectedRange;
+import io.ratiskv.client.RevisionTimes;
+import io.ratiskv.client.SessionInfo;
 import io.ratiskv.client.StateHash;
 import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.WatchList;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -55,8 +63,31 @@ public final class MemoryAdmin implements Admin {
         MemberSpace space = new MemberSpace(MemberSpace.Level.ROOMY, MemberSpace.Level.ROOMY, 0, 0, 0, 0);
         Duration none = Duration.ZERO;
         return new MemberStatus(
-                "c", id, "0.1.0", role, 3, leader, 10, 10, 7, 1, 0, 0, 0, 0, none, none, none, none, members, List.of(),
-                space);
+                "c",
+                id,
+                "0.1.0",
+                role,
+                3,
+                leader,
+                10,
+                10,
+                7,
+                1,
+                0,
+                0,
+                0,
+                0,
+                none,
+                none,
+                none,
+                none,
+                members,
+                List.of(),
+                space,
+                OptionalLong.empty(),
+                List.of(),
+                History.UNKNOWN,
+                List.of());
     }
 
     @Override
@@ -125,6 +156,56 @@ public final class MemoryAdmin implements Admin {
 
     @Override
     public WatchList watches(String endpoint) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public History history() {
+        return History.UNKNOWN;
+    }
+
+    @Override
+    public RevisionTimes revisionTimes() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public MemberFigures figures(String endpoint) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public String clusterId() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void acceptRestore() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Backup backup(Path file, String endpoint, Consumer<BackupProgress> progress, BackupCheck check) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Backup streamBackup(OutputStream out, String endpoint, Consumer<BackupProgress> progress) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public ArchiveSource archiveSource() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public List<SessionInfo> sessions(int limit) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public boolean closeSession(long id) {
         throw new UnsupportedOperationException();
     }
 }

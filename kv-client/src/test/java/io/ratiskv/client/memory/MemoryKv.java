@@ -14,6 +14,7 @@ import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.Kv;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Leases;
+import io.ratiskv.client.Op;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.PutResult;
 import io.ratiskv.client.Queues;
@@ -271,6 +272,21 @@ public class MemoryKv implements KvClient, KnownGrants {
     }
 
     @Override
+    public long commitIfUnchanged(long readRevision, List<KeyRange> readKeys, List<Op> writes) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Duration watchLag() {
+        return Duration.ZERO;
+    }
+
+    @Override
+    public long historyChanges() {
+        return 0;
+    }
+
+    @Override
     public List<RequestId> unresolved() {
         return List.of();
     }
@@ -359,6 +375,11 @@ public class MemoryKv implements KvClient, KnownGrants {
         @Override
         public Iterator<RangeResult> pages(Range range) {
             return MemoryKv.this.pages(withDefaults(range));
+        }
+
+        @Override
+        public long commitIfUnchanged(long readRevision, List<KeyRange> readKeys, List<Op> writes) {
+            throw new UnsupportedOperationException();
         }
 
         private Range withDefaults(Range range) {

@@ -85,11 +85,10 @@ final class MemoryProcess implements LeaseKeeper.World {
     }
 
     @Override
-    public CompletableFuture<List<LeaseInfo>> list(List<Long> ids, int limit) {
+    public CompletableFuture<List<LeaseInfo>> list(List<Long> ids) {
         synchronized (store) {
             return CompletableFuture.completedFuture(store.leases().stream()
-                    .filter(other -> other >= ids.get(0))
-                    .limit(limit)
+                    .filter(ids::contains)
                     .map(other -> store.leaseInfo(other, false))
                     .toList());
         }

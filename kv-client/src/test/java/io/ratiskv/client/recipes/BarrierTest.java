@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.Kv;
 import io.ratiskv.client.PermissionDeniedException;
-import io.ratiskv.client.ProtocolMismatchException;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.memory.MemoryKv;
 import io.ratiskv.client.memory.MemoryStore;
@@ -170,18 +169,5 @@ class BarrierTest {
                 });
         AtomicCounter.of(writer, "counters/a").set(5);
         assertThat(AtomicCounter.of(bob, "counters/a").get()).isEqualTo(5);
-    }
-
-    @Test
-    void a_counter_uses_a_transaction_if_the_cluster_has_no_atomic_add() {
-        Kv older =
-                (Kv) Proxy.newProxyInstance(Kv.class.getClassLoader(), new Class<?>[] {Kv.class}, (self, m, args) -> {
-                    if (m.getName().equals("txn")) {
-                        throw new ProtocolMismatchException("this request needs log format 7");
-                    }
-                    return m.invoke(alice, args);
-                });
-        assertThat(AtomicCounter.of(older, "counters/a").addAndGet(5)).isEqualTo(5);
-        assertThat(AtomicCounter.of(bob, "counters/a").incrementAndGet()).isEqualTo(6);
     }
 }

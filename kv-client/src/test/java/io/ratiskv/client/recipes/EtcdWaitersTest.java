@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Locks and elections beside the keys that etcd's recipe writes, on a store that ignores selectors as release 0.4 does.
+ * Locks and elections beside the keys that etcd's recipe writes, on a store that ignores selectors.
  */
 class EtcdWaitersTest {
     private static final Duration TTL = Duration.ofSeconds(10);
@@ -134,20 +134,6 @@ class EtcdWaitersTest {
     }
 
     @Test
-    void a_holder_is_found_behind_many_keys_and_longer_names_are_skipped() throws Exception {
-        for (int i = 0; i < 1100; i++) {
-            other.put("a/1-" + i, "");
-        }
-        for (int i = 0; i < 3000; i++) {
-            other.put("a/2/" + i, "");
-        }
-        put("a/20", "", 0x20);
-
-        assertThat(lock.tryLock()).isEmpty();
-        assertThat(db.reads()).hasSize(4);
-    }
-
-    @Test
     void a_leader_that_moves_its_key_to_another_lease_stays_the_leader() throws Exception {
         long token = put("a/10000004a", "first", LEASE);
         put("a/10000004a", "resumed", LEASE + 1);
@@ -223,7 +209,7 @@ class EtcdWaitersTest {
     }
 
     @Test
-    void a_user_whom_an_older_member_denies_is_told_what_to_grant_and_leaves_no_lease() {
+    void a_user_who_is_denied_the_waiters_is_told_what_to_grant_and_leaves_no_lease() {
         ErrorDetail detail = ErrorDetail.of(ErrorDetail.Kind.READ_DENIED, "a/");
         InvocationHandler onlyTheQueue = (proxy, method, arguments) -> {
             Object request = arguments == null ? method : arguments[0];
@@ -242,7 +228,7 @@ class EtcdWaitersTest {
                 .isInstanceOfSatisfying(
                         PermissionDeniedException.class,
                         denied -> assertThat(denied.detail()).isEqualTo(detail))
-                .hasMessageContaining("'read' on the whole prefix 'a/'");
+                .hasMessageContaining("'a' needs 'read' on its own keys");
         assertThat(store.leases()).isEmpty();
     }
 }

@@ -62,7 +62,7 @@ class JdbcInboxTest {
 
     /** As it comes the first time, or again with another token. */
     private static ReceivedMessage message(long id, long token) {
-        return new ReceivedMessage(Message.to("orders"), id, 1, 1, 0, "", token);
+        return new ReceivedMessage(Message.to("orders"), id, 1, 1, 0, "", token, Optional.empty(), Optional.empty());
     }
 
     private boolean sell(ReceivedMessage message) throws SQLException {
@@ -86,7 +86,7 @@ class JdbcInboxTest {
 
     private static ReceivedMessage row(long id, String name) {
         Origin origin = Origin.named(name, Instant.now().plus(Duration.ofDays(30)));
-        return new ReceivedMessage(Message.to("orders"), id, 1, 1, 0, "", 1, Optional.of(origin));
+        return new ReceivedMessage(Message.to("orders"), id, 1, 1, 0, "", 1, Optional.of(origin), Optional.empty());
     }
 
     @Test
@@ -104,7 +104,8 @@ class JdbcInboxTest {
     void a_row_that_is_sent_again_is_remembered_for_another_period() throws SQLException {
         Origin later = Origin.named("first", Instant.now().plus(Duration.ofDays(50)));
         assertThat(sell(row(1, "first"))).isTrue();
-        assertThat(sell(new ReceivedMessage(Message.to("orders"), 2, 1, 1, 0, "", 1, Optional.of(later))))
+        assertThat(sell(new ReceivedMessage(
+                        Message.to("orders"), 2, 1, 1, 0, "", 1, Optional.of(later), Optional.empty())))
                 .isFalse();
 
         inbox.forget(keepsItOpen, Duration.ofDays(-40));

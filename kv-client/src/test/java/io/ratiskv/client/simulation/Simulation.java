@@ -87,6 +87,12 @@ final class Simulation {
                 1 << 26,
                 Optional.of(new Throttling(2, Duration.ofSeconds(1))),
                 Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
         db = BlockingKvClient.over(
                 settings,

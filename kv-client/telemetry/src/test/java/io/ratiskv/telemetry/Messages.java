@@ -2,6 +2,7 @@ package io.ratiskv.telemetry;
 
 import io.ratiskv.client.Message;
 import io.ratiskv.client.ReceivedMessage;
+import java.util.Optional;
 
 /** Creates messages as handlers receive them. */
 final class Messages {
@@ -12,6 +13,6 @@ final class Messages {
 
     static ReceivedMessage sentWithin(String traceId, String spanId) {
         Message sent = Message.to("orders").header("traceparent", "00-" + traceId + "-" + spanId + "-01");
-        return new ReceivedMessage(sent, 7, 1, 2, 1, "", 1);
+        return new ReceivedMessage(sent, 7, 1, 2, 1, "", 1, Optional.empty(), Optional.empty());
     }
 }

@@ -116,23 +116,8 @@ final class StoreWork extends AbstractTransaction {
     }
 
     @Override
-    protected RangeResult readStore(Range range) {
-        return store.range(range);
-    }
-
-    @Override
     protected List<RangeResult> readStoreTogether(List<Range> wanted) {
-        return wanted.size() == 1 ? super.readStoreTogether(wanted) : store.ranges(wanted);
-    }
-
-    @Override
-    protected boolean defersStartedReads() {
-        return true;
-    }
-
-    @Override
-    protected boolean commitsRangeDeletes() {
-        return true;
+        return wanted.size() == 1 ? List.of(store.range(wanted.getFirst())) : store.ranges(wanted);
     }
 
     @Override

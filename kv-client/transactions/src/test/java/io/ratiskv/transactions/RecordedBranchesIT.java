@@ -59,7 +59,8 @@ final class RecordedBranchesIT extends DatabaseFixture {
 
     private static final Duration LONG = Duration.ofMinutes(5);
     private static final JdbcInbox INBOX = JdbcInbox.inTable("inbox");
-    private static final ReceivedMessage MESSAGE = new ReceivedMessage(Message.to("orders"), 7, 1, 1, 0, "", 1);
+    private static final ReceivedMessage MESSAGE =
+            new ReceivedMessage(Message.to("orders"), 7, 1, 1, 0, "", 1, Optional.empty(), Optional.empty());
 
     private static final String POSTGRES_INBOX_DDL = """
             SELECT ddl FROM (

@@ -20,7 +20,7 @@ public interface ArchivedCluster {
 
     ArchiveSource source();
 
-    /** Whether a member keeps its log for an archive. Members of release 0.3 do not tell. */
+    /** Whether a member keeps its log for an archive. */
     default boolean isArchived() {
         KvException failure = null;
         boolean hasAnswer = false;

@@ -16,9 +16,6 @@ import java.util.stream.Collectors;
 final class ClusterFindings {
     static final double CLOCK_SKEW_SECONDS = 1;
 
-    /** The first log format that bounds the work of applying one entry. */
-    private static final int BOUNDED_APPLY_FORMAT = 5;
-
     private static final String RECOVERY =
             "see 'No leader after a membership change' in docs/operate/disaster-recovery.md";
 
@@ -179,14 +176,7 @@ final class ClusterFindings {
             found(
                     Severity.WARNING,
                     "",
-                    "the cluster uses log format " + used + ", and every member reads format " + supported
-                            + (used < BOUNDED_APPLY_FORMAT
-                                    ? ": until it is raised, one large request can block all writes for seconds, a cycle of"
-                                            + " dead-letter queues can block a group permanently, and messages that are only waiting"
-                                            + " can become dead letters; with security on, a topic binding outlives its user's"
-                                            + " permission, only administrators can remove a protection, and users cannot change their"
-                                            + " own passwords"
-                                    : ""),
+                    "the cluster uses log format " + used + ", and every member reads format " + supported,
                     "when the upgrade is final, set raft.log-format=" + supported
                             + " on every member and restart one at a"
                             + " time; the previous version cannot be started afterwards, and its kvctl cannot verify"

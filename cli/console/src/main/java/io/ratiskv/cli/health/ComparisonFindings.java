@@ -27,19 +27,20 @@ public final class ComparisonFindings {
                 .distinct()
                 .forEach(difference -> findings.add(of(difference)));
         overdue(reports, "ratiskv_compare_hash_age_seconds", HASH_AGE_MAX)
-                .forEach((member, age) -> findings.add(new Finding(
-                        Severity.WARNING,
-                        member,
-                        "its state hash has not been compared with that of another member for " + age.toMinutes()
-                                + " minutes",
-                        "check that it keeps up with the log, and that the leader reaches its client port, runs release"
-                                + " 0.4 or later and has compare.enabled")));
+                .forEach(
+                        (member, age) -> findings.add(
+                                new Finding(
+                                        Severity.WARNING,
+                                        member,
+                                        "its state hash has not been compared with that of another member for "
+                                                + age.toMinutes() + " minutes",
+                                        "check that it keeps up with the log, and that the leader reaches its client port and has compare.enabled")));
         overdue(reports, "ratiskv_compare_rows_age_seconds", ROWS_AGE_MAX)
                 .forEach((member, age) -> findings.add(new Finding(
                         Severity.WARNING,
                         member,
                         "its stored rows have not been compared completely for " + age.toDays() + " days",
-                        "check its log for read errors, and that it runs release 0.4 or later and has compare.enabled;"
+                        "check its log for read errors, and that it has compare.enabled;"
                                 + " for a large store, raise compare.rows-bytes-per-second")));
         return findings;
     }

@@ -389,24 +389,14 @@ class DoctorTest {
     }
 
     @Test
-    void an_older_log_format_is_reported_with_its_risks_once_every_member_reads_the_newer_one() {
-        assertThat(Doctor.diagnose(List.of(formats("n1", 4, 5), formats("n2", 4, 5), formats("n3", 4, 5))))
+    void an_older_log_format_is_reported_once_every_member_reads_the_newer_one() {
+        assertThat(Doctor.diagnose(List.of(formats("n1", 8, 9), formats("n2", 8, 9), formats("n3", 8, 9))))
                 .singleElement()
                 .satisfies(finding -> {
                     assertThat(finding.severity()).isEqualTo(Severity.WARNING);
-                    assertThat(finding.what()).contains("uses log format 4", "dead-letter queues");
-                    assertThat(finding.advice()).contains("raft.log-format=5", "cannot be started afterwards");
-                });
-    }
-
-    @Test
-    void log_format_5_is_reported_without_the_risks_of_format_4() {
-        assertThat(Doctor.diagnose(List.of(formats("n1", 5, 6), formats("n2", 5, 6), formats("n3", 5, 6))))
-                .singleElement()
-                .satisfies(finding -> {
                     assertThat(finding.what())
-                            .isEqualTo("the cluster uses log format 5, and every member reads format 6");
-                    assertThat(finding.advice()).contains("raft.log-format=6");
+                            .isEqualTo("the cluster uses log format 8, and every member reads format 9");
+                    assertThat(finding.advice()).contains("raft.log-format=9", "cannot be started afterwards");
                 });
     }
 

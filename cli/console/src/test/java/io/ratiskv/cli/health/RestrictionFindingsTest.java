@@ -25,7 +25,7 @@ final class RestrictionFindingsTest {
     }
 
     private static QueueInfo queue(QueueSpec spec, int messages) {
-        return new QueueInfo(spec, false, messages, 0, 0, 0, ZERO, 0, 0);
+        return new QueueInfo(spec, false, messages, 0, 0, 0, ZERO, 0, 0, QueueInfo.Counters.NONE, 0);
     }
 
     /** Only a note leaves the exit code of doctor as it is. */

@@ -9,20 +9,16 @@ import io.ratiskv.cli.output.Row;
 import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.cli.session.PartlyDoneException;
 import io.ratiskv.cli.session.UsageException;
-import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.MemberFigures;
-import io.ratiskv.client.ProtocolMismatchException;
 import io.ratiskv.client.RejectedException;
 import io.ratiskv.client.TokenSubject;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,7 +29,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -60,9 +55,7 @@ public final class ApplyCommand extends SessionCommand {
     @Option(names = "--dry-run", description = "Only print the differences, and exit with 1 if there are any.")
     private boolean dryRun;
 
-    @Option(
-            names = "--prune",
-            description = "Also remove the users and roles that the files omit.")
+    @Option(names = "--prune", description = "Also remove the users and roles that the files omit.")
     private boolean prune;
 
     @Override

@@ -132,7 +132,7 @@ public final class UserCommand extends CommandGroup {
     static final class Remove extends OfOne {
         @Option(
                 names = "--revoke-certificates",
-                description = "Also revoke all certificates that were issued for the user. Needs log format 7.")
+                description = "Also revoke all certificates that were issued for the user.")
         private boolean revoke;
 
         @Override
@@ -153,8 +153,7 @@ public final class UserCommand extends CommandGroup {
             } catch (KvException e) {
                 session.console()
                         .note("removed " + name + ", but the revocation has failed: run 'kvctl user"
-                                + " revoke-certificates " + Words.quote(name) + "', or below log format 7, 'kvctl cert"
-                                + " revoke' for each certificate");
+                                + " revoke-certificates " + Words.quote(name) + "'");
                 throw e;
             }
         }
@@ -194,8 +193,7 @@ public final class UserCommand extends CommandGroup {
 
         @Option(
                 names = "--retain-current",
-                description = "Keep the current password valid beside the new one, until --discard-retained. Needs log"
-                        + " format 7.")
+                description = "Keep the current password valid beside the new one, until --discard-retained.")
         private boolean retain;
 
         @Option(
@@ -232,9 +230,7 @@ public final class UserCommand extends CommandGroup {
         }
     }
 
-    @Command(
-            name = "add-subject",
-            description = "Lets the signed tokens (JWT) of a subject log in as a user. Needs log format 8.")
+    @Command(name = "add-subject", description = "Lets the signed tokens (JWT) of a subject log in as a user.")
     static final class AddSubject extends OfOne {
         @Mixin
         private SubjectOptions tokens = new SubjectOptions();

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
         name = "revoke-certificates",
         description = {
             "Revokes all certificates that were issued for a user name until now, without their files, and closes"
-                    + " their connections. The password is not affected. Needs log format 7.",
+                    + " their connections. The password is not affected.",
             "A certificate that kvctl issues afterwards is valid. If another CA backdates a later certificate, repeat"
                     + " the command with --except."
         },

@@ -49,7 +49,7 @@ final class NewClusterOptions {
     @Option(
             names = "--paused",
             description = "Until 'kvctl restore accept', the new cluster delivers no messages, and outboxes, links and"
-                    + " the bridge send it none. Reads and writes are served. The members need release 0.5 or later.")
+                    + " the bridge send it none. Reads and writes are served.")
     private boolean paused;
 
     @Option(

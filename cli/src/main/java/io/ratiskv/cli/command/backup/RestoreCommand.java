@@ -125,7 +125,7 @@ public final class RestoreCommand extends CommandGroup {
             description = {
                 "Records that the effects of the latest restore have been checked. A cluster that was restored with"
                         + " --paused starts to deliver messages; that cannot be undone.",
-                "It needs the permission 'operate' and log format 7, and can be repeated."
+                "It needs the permission 'operate', and can be repeated."
             },
             footer = "  kvctl restore accept")
     static final class Accept extends ConnectedCommand {

@@ -149,12 +149,6 @@ final class RestoreEffects {
                         + " after an earlier restore, their steps can also contradict a saga that the store knows",
                 "kvctl saga traces --database NAME=JDBC-URL, with the database of each called service, for each"
                         + " --namespace; repeat it after the backlog, whose messages can start such sagas again");
-        unchecked(
-                "releases",
-                "saga runners of release 0.4 or earlier do not notice a restore and can end sagas wrongly, and outbox"
-                        + " relays of those releases ignore the pause",
-                "run no such relay until the restore is accepted, and no such runner until the restored sagas, and"
-                        + " those that start within an hour after the acceptance, have finished");
     }
 
     private void sagas(Namespace namespace) {
@@ -217,20 +211,20 @@ final class RestoreEffects {
                                     : "keeps no relayed rows, so its messages of the lost interval are lost"),
                     "start its relay, and repeat this report");
         } else {
-            doubt(job, TableSync.keepsRelayed(db, job.name()))
+            doubt(job)
                     .ifPresentOrElse(
                             doubt -> unchecked(
                                     "outboxes",
                                     name + " may have lost messages: " + doubt,
-                                    "make sure that a relay of release 0.5 or later runs, and repeat this report;"
-                                            + " 'kvctl sync status" + arguments + "' shows its losses"),
+                                    "make sure that its relay runs, and repeat this report;" + " 'kvctl sync status"
+                                            + arguments + "' shows its losses"),
                             () -> compared(job, arguments));
         }
     }
 
     /** Why a report without a loss does not show that the relay has compared its database and found none. */
-    static Optional<String> doubt(JobStatus job, boolean keepsRelayed) {
-        // Relays pause from release 0.5 on, and do so after their comparison.
+    static Optional<String> doubt(JobStatus job) {
+        // A relay pauses after its comparison.
         if (job.remedy() == JobStatus.Remedy.ACCEPT_RESTORE) {
             return Optional.empty();
         }
@@ -238,9 +232,7 @@ final class RestoreEffects {
             return Optional.of("its relay is " + job.state().name().toLowerCase(Locale.ROOT)
                     + (job.problem().isEmpty() ? "" : " (" + job.problem() + ")"));
         }
-        return keepsRelayed
-                ? Optional.empty()
-                : Optional.of("it keeps no relayed rows and reports no loss, but a relay of release 0.4 never does");
+        return Optional.empty();
     }
 
     private void compared(JobStatus job, String arguments) {

@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /**
  * Reads the metrics and the readiness of members. It asks on the client port, because network policies and firewalls
- * often close the HTTP ports. These are the fallback: an old member has its metrics only there, and one that accepts
+ * often close the HTTP ports. These are the fallback: a busy member has its metrics only there, and one that accepts
  * plaintext serves them there without a grant. {@code --http} selects them instead, except for a user with a password
  * or a token, which they do not accept.
  */

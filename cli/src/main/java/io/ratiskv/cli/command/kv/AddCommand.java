@@ -52,7 +52,7 @@ public final class AddCommand extends SessionCommand {
             names = "--window",
             paramLabel = "TIME",
             description = "Like --ttl, for rate limits: an overdue key counts as absent, and a permanent key gets the"
-                    + " time to live too. Needs log format 8.")
+                    + " time to live too.")
     private @Nullable Duration window;
 
     @Mixin

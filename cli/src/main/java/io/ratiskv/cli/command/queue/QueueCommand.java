@@ -205,8 +205,8 @@ public final class QueueCommand extends CommandGroup {
 
         @Option(
                 names = "--with-dead-letter-queue",
-                description = "Delete its dead-letter queue too, unless another queue uses it or it has one of its own."
-                        + " Needs log format 8.")
+                description =
+                        "Delete its dead-letter queue too, unless another queue uses it or it has one of its own.")
         private boolean withDeadLetterQueue;
 
         @Override

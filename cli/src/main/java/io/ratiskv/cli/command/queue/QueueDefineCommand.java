@@ -111,7 +111,7 @@ final class QueueDefineCommand extends ConnectedCommand {
     @Option(
             names = "--lease",
             paramLabel = "ID",
-            description = "Delete the new queue, with its messages, when this lease ends. Needs log format 8.")
+            description = "Delete the new queue, with its messages, when this lease ends.")
     private @Nullable Long lease;
 
     @Option(names = "--if-absent", description = "Leave an existing queue unchanged.")

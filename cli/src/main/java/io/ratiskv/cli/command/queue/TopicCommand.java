@@ -123,7 +123,7 @@ public final class TopicCommand extends CommandGroup {
 
     @Command(
             name = "define",
-            description = "Sets what a topic does with the messages that match no binding. Needs log format 7.",
+            description = "Sets what a topic does with the messages that match no binding.",
             footer = {"  kvctl topic define orders --unrouted refuse"})
     static final class Define extends ConnectedCommand {
         @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")

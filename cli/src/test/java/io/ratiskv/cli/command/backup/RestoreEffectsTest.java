@@ -14,11 +14,11 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 final class RestoreEffectsTest {
-    private static Optional<String> doubt(State state, String problem, boolean keepsRelayed) {
-        return doubt(state, problem, Remedy.NONE, keepsRelayed);
+    private static Optional<String> doubt(State state, String problem) {
+        return doubt(state, problem, Remedy.NONE);
     }
 
-    private static Optional<String> doubt(State state, String problem, Remedy remedy, boolean keepsRelayed) {
+    private static Optional<String> doubt(State state, String problem, Remedy remedy) {
         JobStatus job = new JobStatus(
                 "events",
                 Job.Type.OUTBOX,
@@ -35,15 +35,15 @@ final class RestoreEffectsTest {
                 Optional.empty(),
                 remedy,
                 List.of());
-        return RestoreEffects.doubt(job, keepsRelayed);
+        return RestoreEffects.doubt(job);
     }
 
     @Test
     void an_outbox_is_unchecked_unless_its_relay_is_known_to_have_looked_for_a_loss() {
-        assertThat(doubt(State.STARTING, "", true)).contains("its relay is starting");
-        assertThat(doubt(State.BLOCKED, "database: denied", true)).contains("its relay is blocked (database: denied)");
-        assertThat(doubt(State.RUNNING, "", false)).isPresent();
-        assertThat(doubt(State.RUNNING, "", true)).isEmpty();
-        assertThat(doubt(State.BLOCKED, "paused", Remedy.ACCEPT_RESTORE, false)).isEmpty();
+        assertThat(doubt(State.STARTING, "")).contains("its relay is starting");
+        assertThat(doubt(State.BLOCKED, "database: denied")).contains("its relay is blocked (database: denied)");
+
+        assertThat(doubt(State.RUNNING, "")).isEmpty();
+        assertThat(doubt(State.BLOCKED, "paused", Remedy.ACCEPT_RESTORE)).isEmpty();
     }
 }

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 final class SagaTracesCommandTest {
     @Test
     void the_lost_intervals_of_recent_earlier_restores_are_examined_too() {
-        History history = new History("now", List.of(gap("01"), gap("18"), gap("20")), false);
+        History history =
+                new History("now", List.of(gap("01"), gap("18"), gap("20")), false, History.Acceptance.ACCEPTED);
 
         assertThat(SagaTracesCommand.intervals(history))
                 .containsExactly(

@@ -153,18 +153,7 @@ public final class ClusterAccess implements AccessControl {
 
     @Override
     public void setPasswordRetainingCurrent(String user, String password) {
-        AccessQueryResponse current;
-        try {
-            current = ask(AccessQueryRequest.newBuilder().setCurrentSaltOf(user));
-        } catch (InvalidArgumentException e) {
-            if (!e.field().endsWith("question")) {
-                throw e;
-            }
-            throw new AccessException(
-                    "a member is too old to retain passwords: upgrade all members, and raise raft.log-format to 7",
-                    AccessException.Reason.NOT_READY,
-                    null);
-        }
+        AccessQueryResponse current = ask(AccessQueryRequest.newBuilder().setCurrentSaltOf(user));
         // Without a salt the change is refused, and the cluster says why.
         PasswordSalt salt = current.hasSalt()
                 ? new PasswordSalt(

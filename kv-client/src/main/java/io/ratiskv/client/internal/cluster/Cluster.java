@@ -40,9 +40,6 @@ public interface Cluster {
     /** Returns whether a member has refused a request because of overload or a rate quota within this time. */
     boolean wasRefusedWithin(Duration time);
 
-    /** Returns whether the connected members read a range without scanning its deleted keys, as from release 0.7 on. */
-    boolean skipsDeletedKeys();
-
     /** Returns how often the client has moved to another history. */
     long historyChanges();
 

@@ -9,7 +9,7 @@ import io.ratiskv.client.GrantResult;
  *     has the id
  */
 public record LeaseRef(long id, long grant) {
-    /** No grant has this number. Clusters with a log format below 4 do not number grants. */
+    /** No grant has this number. */
     public static final long ANY = 0;
 
     /** Refers to the lease that currently has this id. */

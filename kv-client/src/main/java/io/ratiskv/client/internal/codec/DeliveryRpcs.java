@@ -23,7 +23,12 @@ public final class DeliveryRpcs {
     private DeliveryRpcs() {}
 
     public static Rpc<TxnResult> settle(Settlement settlement) {
-        return KeyRpcs.txn(Txn.of(settlement));
+        Txn txn = Txn.of(settlement);
+        // Log format 4 ignores the delay, and so makes the message a dead letter. It refuses this option, which has no
+        // effect without comparisons.
+        boolean postpones = settlement.kind() == Settlement.Kind.RELEASE
+                && !settlement.time().isZero();
+        return KeyRpcs.txn(postpones ? txn.withEtcdCompares() : txn);
     }
 
     /**

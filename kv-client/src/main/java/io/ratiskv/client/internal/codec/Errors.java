@@ -48,7 +48,6 @@ import io.ratiskv.client.WrongClusterException;
 import io.ratiskv.client.internal.support.Refusals;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.QuotaErrors;
-import io.ratiskv.protocol.Request;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -66,7 +65,7 @@ public final class Errors {
     }
 
     /** Converts the failure of a write that has a request id. The caller handles the write's sequence number. */
-    public static KvException ofWrite(Failure failure, Request request, RequestId id) {
+    public static KvException ofWrite(Failure failure, RequestId id) {
         if (failure.own() instanceof ClientClosedException closed) {
             return new ClientClosedException(
                     String.valueOf(closed.getMessage()),
@@ -83,18 +82,6 @@ public final class Errors {
                     id,
                     failure.tried(),
                     failure.own());
-        }
-        if (error != null
-                && failure.isFinal()
-                && FormerErrors.isOfUnknownFields(error)
-                && Requests.needsFormat7(request)) {
-            String need = Requests.hasWindowedAdd(request)
-                    ? "an add with a window needs members of release 0.6 and log format 8"
-                    : "an add, a time to live, a required binding or a topic definition needs members of release 0.5"
-                            + " and log format 7";
-            return new ProtocolMismatchException(
-                            "the write was not applied: " + need + ", and the member responded with " + sentence(error))
-                    .initDetail(ErrorDetail.of(Kind.LOG_FORMAT, ""));
         }
         return toException(failure, id);
     }
@@ -151,7 +138,7 @@ public final class Errors {
         return switch (error.getCode()) {
             case UNSUPPORTED_COMMAND -> ErrorDetail.of(Kind.LOG_FORMAT, "");
             case PERMISSION_DENIED, UNAUTHENTICATED -> denial(error);
-            default -> FormerErrors.detail(error);
+            default -> ErrorDetail.NONE;
         };
     }
 

@@ -85,7 +85,7 @@ public final class KeyRpcs {
                 CommitResult.class);
     }
 
-    /** Waits for a reservation at the leader. Members of release 0.4 reject this. */
+    /** Waits for a reservation at the leader. */
     public static Rpc<ReservationClaim.Answer> reserve(ReservationClaim claim) {
         return reservation(Requests.reservation(claim)).optional();
     }

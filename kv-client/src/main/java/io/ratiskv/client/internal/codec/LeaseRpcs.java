@@ -55,7 +55,7 @@ public final class LeaseRpcs {
     public static Rpc.Query<List<Duration>> keepAlive(List<LeaseRef> leases) {
         LeaseKeepAliveRequest.Builder renewal = LeaseKeepAliveRequest.newBuilder();
         leases.forEach(lease -> renewal.addIds(lease.id()));
-        // Grant numbers are sent only if the cluster has assigned one, because older members reject unknown fields.
+
         if (leases.stream().anyMatch(LeaseRef::isExact)) {
             leases.forEach(lease -> renewal.addGrants(lease.grant()));
         }
@@ -96,12 +96,10 @@ public final class LeaseRpcs {
         });
     }
 
-    /** Lists leases by their ascending ids; old members list all from the first on. Ignores the limit on calls. */
-    public static Rpc<List<LeaseInfo>> list(List<Long> ids, int limit) {
-        var query = LeaseListRequest.newBuilder()
-                .addAllIds(ids)
-                .setAfter(ids.get(0) - 1)
-                .setLimit(limit);
+    /** Lists those of up to 1,000 leases that exist. Ignores the limit on calls. */
+    public static Rpc<List<LeaseInfo>> list(List<Long> ids) {
+        var query = LeaseListRequest.newBuilder().addAllIds(ids).setLimit(ids.size());
+
         return Rpc.query(request -> request.setLeaseList(query), Response::hasLeaseList, LeaseRpcs::listed)
                 .unlimited();
     }

@@ -86,7 +86,7 @@ public final class QueueRpcs {
 
     public static Rpc<Boolean> bind(String topic, String queue, String pattern) {
         TopicBinding.Builder binding = binding(topic, queue);
-        // Without a pattern, which means the same, the request works in every log format.
+        // A binding without a pattern matches all messages.
         if (!pattern.equals(Binding.ALL)) {
             binding.setPattern(QueueBounds.name("pattern", pattern));
         }
@@ -210,11 +210,10 @@ public final class QueueRpcs {
                 (all, topic) -> all.put(topic.getName(), QueueMessages.unrouted(topic)));
     }
 
-    /** A member of release 0.4 responds with bindings instead, which is an empty last page. */
     private static Rpc<ListPage<TopicSpec>> definitionsAfter(String name) {
         return askTopics(
                 TopicListRequest.newBuilder().setAfter(name).setDefinitions(true),
-                page -> new ListPage<>(page.getDefinitionsList(), page.getMore() && page.getDefinitionsCount() > 0));
+                page -> new ListPage<>(page.getDefinitionsList(), page.getMore()));
     }
 
     /** Asks whether a topic has no binding. */

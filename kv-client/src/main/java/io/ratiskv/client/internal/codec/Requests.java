@@ -77,24 +77,6 @@ public final class Requests {
         return ttl.isEmpty() ? 0 : ttl.get().plusNanos(999_999).toMillis();
     }
 
-    /** Returns whether the request contains an add, a time to live, a required binding or a topic definition. */
-    static boolean needsFormat7(Request request) {
-        return request.getPut().getTtlMs() != 0
-                || request.getQueue().hasDefineTopic()
-                || operations(request)
-                        .anyMatch(step -> step.hasAdd()
-                                || step.getSend().getRequireBinding()
-                                || step.getPut().getTtlMs() != 0);
-    }
-
-    static boolean hasWindowedAdd(Request request) {
-        return operations(request).anyMatch(step -> step.getAdd().getWindowed());
-    }
-
-    private static Stream<Operation> operations(Request request) {
-        return Stream.concat(operations(request.getTxn()), request.getCommit().getWritesList().stream());
-    }
-
     private static Stream<Operation> operations(TxnRequest txn) {
         return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
                 .flatMap(step -> step.hasTxn() ? operations(step.getTxn()) : Stream.of(step));
@@ -227,24 +209,17 @@ public final class Requests {
     }
 
     private static Operation operation(Op op) {
-        // No exhaustive switch over sealed types on Java 17.
-        if (op instanceof Put put) {
-            return Operation.newBuilder().setPut(put(put)).build();
-        } else if (op instanceof Add add) {
-            return Operation.newBuilder().setAdd(add(add)).build();
-        } else if (op instanceof Delete delete) {
-            return Operation.newBuilder().setDeleteRange(delete(delete)).build();
-        } else if (op instanceof Range range) {
-            return Operation.newBuilder().setRange(plainRange(range)).build();
-        } else if (op instanceof Message message) {
-            return Operation.newBuilder().setSend(QueueMessages.send(message)).build();
-        } else if (op instanceof Settlement settlement) {
-            return Operation.newBuilder()
-                    .setSettle(QueueMessages.settle(settlement))
-                    .build();
-        } else {
-            return Operation.newBuilder().setTxn(txn((Txn) op)).build();
+        Operation.Builder operation = Operation.newBuilder();
+        switch (op) {
+            case Put put -> operation.setPut(put(put));
+            case Add add -> operation.setAdd(add(add));
+            case Delete delete -> operation.setDeleteRange(delete(delete));
+            case Range range -> operation.setRange(plainRange(range));
+            case Message message -> operation.setSend(QueueMessages.send(message));
+            case Settlement settlement -> operation.setSettle(QueueMessages.settle(settlement));
+            case Txn txn -> operation.setTxn(txn(txn));
         }
+        return operation.build();
     }
 
     private static io.ratiskv.protocol.Compare compare(Compare compare) {

@@ -173,11 +173,6 @@ public final class ConnectedCluster implements Cluster {
     }
 
     @Override
-    public boolean skipsDeletedKeys() {
-        return network.members().skipsDeletedKeys();
-    }
-
-    @Override
     public boolean hasSpareCapacity() {
         return gate.isMostlyFree();
     }

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Reads several ranges at one revision, in rounds. A round is one request with many ranges, of which the member serves
- * as many as fit. If it serves only one, as members of release 0.5 do, later rounds are concurrent requests with one
+ * as many as fit. If it serves only one, for example a large one, later rounds are concurrent requests with one
  * range each, until the member combines again. An instance serves one call.
  */
 public final class BatchRead {

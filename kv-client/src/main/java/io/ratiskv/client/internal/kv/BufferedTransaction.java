@@ -76,11 +76,6 @@ public final class BufferedTransaction extends AbstractTransaction implements Bo
     }
 
     @Override
-    protected RangeResult readStore(Range range) {
-        return readStoreTogether(List.of(range)).get(0);
-    }
-
-    @Override
     protected List<RangeResult> readStoreTogether(List<Range> ranges) {
         reading.lock();
         try {
@@ -124,16 +119,6 @@ public final class BufferedTransaction extends AbstractTransaction implements Bo
             results.add(known == null ? read.next() : known);
         }
         return results;
-    }
-
-    @Override
-    protected boolean defersStartedReads() {
-        return true;
-    }
-
-    @Override
-    protected boolean commitsRangeDeletes() {
-        return true;
     }
 
     @Override

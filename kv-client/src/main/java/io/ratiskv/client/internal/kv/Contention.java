@@ -294,7 +294,7 @@ public final class Contention implements AutoCloseable {
             Duration deadline = claim.waitMax().plus(claim.waitMax().dividedBy(8));
             return BlockingCalls.await(cluster.call(KeyRpcs.reserve(claim), unobserved(deadline)));
         } catch (KvException unavailable) {
-            // Members of release 0.4 have no reservations. Any other cause also fails the transaction's next call.
+            // A reservation only avoids conflicts. A lasting cause also fails the transaction's next call.
             ClientLog.LOG.log(Level.DEBUG, "The transaction continues without a reservation.", unavailable);
             if (unavailable instanceof UnavailableException) {
                 // After an interrupt or a timeout, the leader may still grant it.

@@ -299,8 +299,8 @@ public final class ClientLeases implements Leases, RecipeSupport.Provider {
         }
 
         @Override
-        public CompletableFuture<List<LeaseInfo>> list(List<Long> ids, int limit) {
-            return cluster.call(LeaseRpcs.list(ids, limit), options);
+        public CompletableFuture<List<LeaseInfo>> list(List<Long> ids) {
+            return cluster.call(LeaseRpcs.list(ids), options);
         }
 
         @Override

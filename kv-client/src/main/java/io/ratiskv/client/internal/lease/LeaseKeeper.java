@@ -12,9 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -40,9 +38,6 @@ public final class LeaseKeeper {
 
     /** The maximum number of ids in one request. */
     static final int BATCH_MAX = 1_000;
-
-    /** Old members also list the leases of other clients. This many cost about as much as another request. */
-    private static final int LISTED_PER_LEASE_MAX = 32;
 
     /**
      * The longest time between two checks of the clock. Timers stop while the machine is suspended but leases do not,
@@ -70,8 +65,8 @@ public final class LeaseKeeper {
          */
         CompletableFuture<List<Duration>> keepAlive(List<LeaseRef> leases, Duration deadline, Duration grace);
 
-        /** Lists these leases, and possibly others after the first, in ascending order. The read is linearizable. */
-        CompletableFuture<List<LeaseInfo>> list(List<Long> ids, int limit);
+        /** Lists those of these leases that exist. The read is linearizable. */
+        CompletableFuture<List<LeaseInfo>> list(List<Long> ids);
 
         /** Revokes a lease, on a best-effort basis. */
         void revoke(KeptLease lease);
@@ -280,7 +275,7 @@ public final class LeaseKeeper {
                 }
                 checkKeys(batch.leases().stream()
                         .filter(KeptLease::requiresKeys)
-                        .collect(Collectors.toMap(KeptLease::id, lease -> lease, (one, same) -> one, TreeMap::new)));
+                        .collect(Collectors.toMap(KeptLease::id, lease -> lease, (one, same) -> one)));
             } else {
                 unanswered(batch);
             }
@@ -289,13 +284,11 @@ public final class LeaseKeeper {
     }
 
     /** Reports those of the leases as lost that have no keys. If this fails, it is repeated after the next renewal. */
-    private void checkKeys(NavigableMap<Long, KeptLease> unchecked) {
+    private void checkKeys(Map<Long, KeptLease> unchecked) {
         if (unchecked.isEmpty()) {
             return;
         }
-        long span = unchecked.lastKey() - unchecked.firstKey() + 1;
-        int limit = (int) Math.min(span, Math.min(BATCH_MAX, LISTED_PER_LEASE_MAX * unchecked.size()));
-        world.list(List.copyOf(unchecked.keySet()), limit).whenComplete((page, failure) -> {
+        world.list(List.copyOf(unchecked.keySet())).whenComplete((page, failure) -> {
             if (failure != null) {
                 ClientLog.LOG.log(
                         failure instanceof ClientClosedException ? Level.DEBUG : Level.WARNING,
@@ -307,9 +300,6 @@ public final class LeaseKeeper {
                 if (own != null && listed.keyCount() == 0) {
                     own.lose();
                 }
-            }
-            if (page.size() == limit) {
-                checkKeys(unchecked.tailMap(page.get(limit - 1).id(), false));
             }
         });
     }

@@ -143,9 +143,4 @@ final class SpareLeases implements RecipeSupport {
             }
         });
     }
-
-    @Override
-    public boolean skipsDeletedKeys() {
-        return cluster.skipsDeletedKeys();
-    }
 }

@@ -28,9 +28,4 @@ public interface RecipeSupport {
 
     /** Records that a lease was used, and grants spare ones in the background if this happens repeatedly. */
     default void replenish(Duration ttl) {}
-
-    /** Returns whether a transaction can read a range with many deleted keys without delaying other writes. */
-    default boolean skipsDeletedKeys() {
-        return true;
-    }
 }

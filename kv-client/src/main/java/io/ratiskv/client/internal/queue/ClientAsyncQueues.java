@@ -56,13 +56,7 @@ public final class ClientAsyncQueues implements AsyncQueues {
 
     @Override
     public CompletableFuture<Boolean> declare(QueueSpec queue) {
-        // Two steps could not honor an idempotency key.
-        return call(QueueRpcs.declare(queue))
-                .exceptionallyCompose(refused -> ClientQueues.mayNeedNewerFormat(refused)
-                                && queue.lease() == 0
-                                && options.idempotencyKey().isEmpty()
-                        ? AsyncQueues.super.declare(queue)
-                        : CompletableFuture.failedFuture(refused));
+        return call(QueueRpcs.declare(queue));
     }
 
     @Override

@@ -62,10 +62,7 @@ final class ClientDelivery implements Delivery {
 
     @Override
     public void later(Duration delay) {
-        Settlement later = consumer.postponing(Settlement.later(message, delay));
-        if (!consumer.park(later)) {
-            settle(later);
-        }
+        settle(consumer.postponing(Settlement.later(message, delay)));
     }
 
     @Override
@@ -151,8 +148,7 @@ final class ClientDelivery implements Delivery {
 
         @Override
         public CompletableFuture<Void> later(Duration delay) {
-            Settlement postponement = consumer.postponing(Settlement.later(message, delay));
-            return consumer.park(postponement) ? CompletableFuture.completedFuture(null) : send(postponement);
+            return send(consumer.postponing(Settlement.later(message, delay)));
         }
 
         @Override

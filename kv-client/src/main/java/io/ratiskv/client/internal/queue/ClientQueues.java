@@ -12,11 +12,9 @@ import io.ratiskv.client.ConsumeHandle;
 import io.ratiskv.client.ConsumerState;
 import io.ratiskv.client.Deliveries;
 import io.ratiskv.client.Delivery;
-import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.MessageHandler;
-import io.ratiskv.client.ProtocolMismatchException;
 import io.ratiskv.client.QueueDetails;
 import io.ratiskv.client.QueueInfo;
 import io.ratiskv.client.QueueNotFoundException;
@@ -76,21 +74,7 @@ public final class ClientQueues implements Queues {
 
     @Override
     public boolean declare(QueueSpec queue) {
-        try {
-            return call(QueueRpcs.declare(queue));
-        } catch (KvException refused) {
-            if (queue.lease() != 0 || !mayNeedNewerFormat(refused)) {
-                throw refused;
-            }
-            return Queues.super.declare(queue);
-        }
-    }
-
-    /**
-     * Returns whether this is how a cluster below log format 5, or a member of an older version, rejects a new field.
-     */
-    static boolean mayNeedNewerFormat(Throwable refusal) {
-        return refusal instanceof ProtocolMismatchException || refusal instanceof InvalidArgumentException;
+        return call(QueueRpcs.declare(queue));
     }
 
     @Override

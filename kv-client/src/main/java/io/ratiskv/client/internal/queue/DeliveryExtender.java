@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the automatic extensions of a consumer's deliveries; {@link HeldMessage} decides when one is due. A failed
@@ -27,10 +26,7 @@ final class DeliveryExtender {
     /** Extensions overtake other requests, so this leaves most of the connection to the application. */
     private static final int IN_FLIGHT_MAX = 256;
 
-    /** How long a handler time that was looked up stays valid. */
-    private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(30);
-
-    /** The pause after a failed peek; at most a tenth of the handler time, if that is known. */
+    /** The pause after a failed peek; at most a tenth of the handler time. */
     private static final long PAUSE_MAX_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final Duration TIME_MIN = Duration.ofMillis(1);
@@ -49,9 +45,6 @@ final class DeliveryExtender {
     private final Lock lock;
     private final HeldMessages messages;
     private int inFlight;
-    private boolean lookingUp;
-    private long nextLookupNanos = System.nanoTime();
-    private @Nullable HeldMessage oldestAtLastCheck;
     private volatile Pause pause = new Pause(System.nanoTime(), false);
 
     DeliveryExtender(Cluster cluster, CallOptions options, Consume consume, Lock lock, HeldMessages messages) {
@@ -148,44 +141,5 @@ final class DeliveryExtender {
                             .filter(message -> message.id() == id && message.state() == QueuedMessage.State.HELD)
                             .findFirst();
                 });
-    }
-
-    /**
-     * Finds the handler time for older members, which do not send it with their deliveries. It peeks at a message that
-     * has been held since the last check, because reading the queue's settings needs a permission that a consumer may
-     * lack.
-     */
-    void lookUpHandlerTime(long nowNanos) {
-        HeldMessage oldest;
-        lock.lock();
-        try {
-            oldest = messages.all().stream()
-                    .filter(HeldMessage::hasOriginalTime)
-                    .findFirst()
-                    .orElse(null);
-            boolean lingers = oldest == oldestAtLastCheck;
-            oldestAtLastCheck = oldest;
-            if (oldest == null || !lingers || lookingUp || nowNanos - nextLookupNanos < 0) {
-                return;
-            }
-            lookingUp = true;
-        } finally {
-            lock.unlock();
-        }
-        peek(oldest, PAUSE_MAX_NANOS).thenAccept(found -> lookedUp(oldest, found));
-    }
-
-    private void lookedUp(HeldMessage held, Optional<QueuedMessage> found) {
-        lock.lock();
-        try {
-            lookingUp = false;
-            if (found.isPresent() && held.hasOriginalTime()) {
-                // An extension in a transaction of the application distorts this until the next lookup.
-                found.get().due().map(found.get().stateTime()::plus).ifPresent(messages::handlerTime);
-                nextLookupNanos = System.nanoTime() + LOOKUP_INTERVAL.toNanos();
-            }
-        } finally {
-            lock.unlock();
-        }
     }
 }

@@ -210,7 +210,7 @@ final class HandlerRun {
             // late copy of the commit is refused for its old tokens.
             context.cluster().abandon(unknown.id());
             Duration delay = backOff(unknown);
-            messages.forEach(message -> consumer.settle(consumer.postponing(Settlement.later(message, delay))));
+            messages.forEach(message -> consumer.postpone(message, delay));
         } else {
             failed(new HandlerFailure(refusal));
         }

@@ -15,8 +15,6 @@ final class HeldMessage {
     enum State {
         /** Waits for the application to take it. */
         WAITING,
-        /** Postponed, and waits in this client because the members cannot delay it. */
-        PARKED,
         /** Taken by the application. */
         ACTIVE,
         /** The client is sending its settlement. */
@@ -28,19 +26,17 @@ final class HeldMessage {
 
     final ReceivedMessage message;
     State state = State.WAITING;
-    /** When it entered its state; of a parked message, when it leaves it. */
+    /** When it entered its state. */
     long stateNanos;
     /** The largest batch that it may be part of. */
     int batchMax;
-    /** Whether the members have redelivered it before its delay was over. */
-    boolean returnedEarly;
 
     /** Whether its current attempt ends by returning it to its queue, without another effect. */
     boolean returning;
 
     private final long handedOutNanos;
-    /** The queue's handler time; 0 while it is unknown. */
-    private long handlerNanos;
+    /** The queue's handler time when the message arrived. */
+    private final long handlerNanos;
     /** The time from {@link #handedOutNanos} that the last extension has granted; 0 if there was none. */
     private long extendedNanos;
     /** The time from {@link #handedOutNanos} that the application has asked for; 0 if it has not. */
@@ -52,17 +48,6 @@ final class HeldMessage {
         this.message = message;
         this.handedOutNanos = handedOutNanos;
         this.handlerNanos = handlerNanos;
-    }
-
-    void learnHandlerTime(long nanos) {
-        if (handlerNanos == 0) {
-            handlerNanos = nanos;
-        }
-    }
-
-    /** Whether it was never extended. */
-    boolean hasOriginalTime() {
-        return extendedNanos == 0 && requestedNanos == 0 && !extending;
     }
 
     /** The application takes it, and gets the whole handler time. */
@@ -93,7 +78,7 @@ final class HeldMessage {
      */
     long beginExtension(long limitNanos, long nowNanos) {
         long left = handedOutNanos + grantedNanos() - nowNanos;
-        if (handlerNanos == 0 || extending || left > handlerNanos / 2) {
+        if (extending || left > handlerNanos / 2) {
             return 0;
         }
         long needed = neededNanos(limitNanos, nowNanos);
@@ -112,7 +97,7 @@ final class HeldMessage {
 
     private long neededNanos(long limitNanos, long nowNanos) {
         return switch (state) {
-            case WAITING, PARKED -> handlerNanos;
+            case WAITING -> handlerNanos;
             case ACTIVE ->
                 requestedNanos > 0
                         ? handedOutNanos + requestedNanos - nowNanos

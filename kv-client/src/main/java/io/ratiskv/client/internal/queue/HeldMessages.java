@@ -5,7 +5,6 @@ import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.Settlement;
 import io.ratiskv.client.internal.cluster.Taken;
 import io.ratiskv.client.internal.queue.HeldMessage.State;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -36,13 +35,12 @@ final class HeldMessages {
     private final Postponements postponements = new Postponements();
     private final RedeliveryThrottle throttle = new RedeliveryThrottle();
 
-    /** Whether the throttle has held back a message since the last {@link #unpark}. */
+    /** Whether the throttle has held back a message since the last {@link #unthrottle}. */
     private boolean throttled;
 
     private long waitingBytes;
     private int active;
     private int settling;
-    private int returnedEarly;
     private long lastToken;
     private long handlerNanos;
 
@@ -83,21 +81,9 @@ final class HeldMessages {
         return settling;
     }
 
-    /** How many are held in place of a delay at the members. They do not count against the prefetch. */
-    int returnedEarly() {
-        return returnedEarly;
-    }
-
-    /** The queue's handler time; 0 while it is unknown. */
+    /** The queue's handler time; 0 before the first message. */
     long handlerNanos() {
         return handlerNanos;
-    }
-
-    void handlerTime(Duration time) {
-        if (!time.isZero() && time.toNanos() != handlerNanos) {
-            handlerNanos = time.toNanos();
-            byToken.values().forEach(held -> held.learnHandlerTime(handlerNanos));
-        }
     }
 
     /**
@@ -107,7 +93,9 @@ final class HeldMessages {
      * @return the tokens of active messages that are no longer held
      */
     List<Long> update(Taken taken, long handedOutNanos, long nowNanos) {
-        handlerTime(taken.handlerTime());
+        if (!taken.messages().isEmpty()) {
+            handlerNanos = taken.handlerTime().toNanos();
+        }
         List<Long> revoked = new ArrayList<>();
         for (long token : taken.gone()) {
             HeldMessage gone = byToken.get(token);
@@ -126,13 +114,10 @@ final class HeldMessages {
     }
 
     private void add(HeldMessage held, long nowNanos) {
-        long remaining = postponements.remainingNanos(held.message.id(), nowNanos);
+
         // A timeout or a crash fails a whole batch. Retrying each message alone finds the one that caused it.
         held.batchMax = held.message.failures() > 0 ? 1 : batchSize;
-        held.returnedEarly = remaining > 0;
-        held.state = held.returnedEarly ? State.PARKED : State.WAITING;
-        held.stateNanos = nowNanos + remaining;
-        returnedEarly += held.returnedEarly ? 1 : 0;
+        held.stateNanos = nowNanos;
         byToken.put(held.message.token(), held);
         count(held, 1);
     }
@@ -197,34 +182,10 @@ final class HeldMessages {
         return postponements;
     }
 
-    /**
-     * Parks an active message if the members are known to ignore delays. Each redelivery by such members would count
-     * towards their limit of 1,000.
-     *
-     * @return whether it is parked
-     */
-    boolean park(long token, Duration delay, long nowNanos) {
-        HeldMessage held = byToken.get(token);
-        if (held == null || held.state != State.ACTIVE || !held.returnedEarly) {
-            return false;
-        }
-        move(held, State.PARKED);
-        held.stateNanos = nowNanos + delay.toNanos();
-        return true;
-    }
-
-    /** Ends the parking of messages that are due, and returns whether a message may have become ready. */
-    boolean unpark(long nowNanos) {
+    /** Returns whether the throttle now admits a message that it has held back. */
+    boolean unthrottle(long nowNanos) {
         boolean any = throttled && throttle.admits(nowNanos);
         throttled &= !any;
-        for (HeldMessage held : byToken.values()) {
-            if (held.state == State.PARKED && held.stateNanos - nowNanos <= 0) {
-                // Batches have no timer for it, so it must not wait for one to fill.
-                held.batchMax = 1;
-                move(held, State.WAITING);
-                any = true;
-            }
-        }
         return any;
     }
 
@@ -252,7 +213,7 @@ final class HeldMessages {
     List<ReceivedMessage> settleUnstarted() {
         List<ReceivedMessage> unstarted = new ArrayList<>();
         for (HeldMessage held : byToken.values()) {
-            if (held.state == State.WAITING || held.state == State.PARKED) {
+            if (held.state == State.WAITING) {
                 move(held, State.SETTLING);
                 unstarted.add(held.message);
             }
@@ -265,7 +226,7 @@ final class HeldMessages {
         HeldMessage held = byToken.remove(token);
         if (held != null) {
             count(held, -1);
-            returnedEarly -= held.returnedEarly ? 1 : 0;
+
             if (held.state == State.ACTIVE && !held.returning) {
                 throttle.progressed();
             }
@@ -297,7 +258,6 @@ final class HeldMessages {
             }
             case ACTIVE -> active += change;
             case SETTLING -> settling += change;
-            case PARKED -> {}
         }
     }
 }

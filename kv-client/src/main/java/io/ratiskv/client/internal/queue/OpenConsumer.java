@@ -10,6 +10,7 @@ import io.ratiskv.client.KvException;
 import io.ratiskv.client.LeaseNotFoundException;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.client.OutcomeUnknownException;
+import io.ratiskv.client.ProtocolMismatchException;
 import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.ServerFaultException;
 import io.ratiskv.client.SessionFencedException;
@@ -22,7 +23,6 @@ import io.ratiskv.client.internal.cluster.Taken;
 import io.ratiskv.client.internal.codec.DeliveryRpcs;
 import io.ratiskv.client.internal.kv.BufferedTransaction;
 import io.ratiskv.client.internal.lease.KeptLease;
-import io.ratiskv.client.internal.local.QueueBounds;
 import io.ratiskv.client.internal.support.Locks;
 import io.ratiskv.client.internal.support.Refusals;
 import io.ratiskv.protocol.platform.Futures;
@@ -115,7 +115,6 @@ final class OpenConsumer {
     private @Nullable Long readySinceNanos;
 
     private boolean checking;
-    private boolean membersReportHandlerTime;
     /** When the members last had no message that this client had not received. */
     private long caughtUpNanos = System.nanoTime();
 
@@ -193,7 +192,7 @@ final class OpenConsumer {
         return Locks.get(lock, () -> stopped || end != null);
     }
 
-    /** The queue's handler time; 0 while it is unknown. */
+    /** The queue's handler time; 0 before the first message. */
     long handlerNanos() {
         return Locks.get(lock, held::handlerNanos);
     }
@@ -282,8 +281,7 @@ final class OpenConsumer {
     }
 
     /**
-     * Records the delay, if the settlement is a postponement. Call it before sending, because a redelivery may follow
-     * immediately.
+     * Counts the settlement, if it is a postponement. Call it before sending, while the message is still held.
      */
     Settlement postponing(Settlement settlement) {
         return Locks.get(lock, () -> {
@@ -291,26 +289,15 @@ final class OpenConsumer {
             if (message != null
                     && settlement.kind() == Settlement.Kind.RELEASE
                     && !settlement.time().isZero()) {
-                held.postponements().add(message.message.id(), settlement.time(), System.nanoTime());
+                held.postponements().add(message.message.id());
             }
             return settlement;
         });
     }
 
-    /** Makes a polled message wait without a failure, at the members or else in this client. */
+    /** Makes a polled message wait without a failure. */
     void postpone(ReceivedMessage message, Duration delay) {
-        Settlement later = postponing(Settlement.later(message, delay));
-        if (!park(later)) {
-            settle(later);
-        }
-    }
-
-    /** See {@link HeldMessages#park}. */
-    boolean park(Settlement later) {
-        noteReturn(later);
-        boolean parked = Locks.get(lock, () -> held.park(later.token(), later.time(), System.nanoTime()));
-        adjustIntake();
-        return parked;
+        settle(postponing(Settlement.later(message, delay)));
     }
 
     /** See {@link Postponements#backoff}. */
@@ -349,6 +336,12 @@ final class OpenConsumer {
             // Members close a consumer for a lost grant, but not while its credentials are being replaced.
             if ((failure instanceof KvException missed && isTransient(missed)) || Refusals.isOfAccess(failure)) {
                 cluster.after(pauseNanos(tries), () -> settle(settlement, tries + 1));
+            } else if (failure instanceof ProtocolMismatchException refused) {
+                // Ending releases the message, whereas its timeout would count as a failure.
+                warn("the consumer of queue " + consume.queue() + " ends, because it cannot settle a message: "
+                        + refused);
+                Locks.run(lock, () -> trouble = refused);
+                end(refused);
             } else {
                 forget(settlement.token());
             }
@@ -384,9 +377,7 @@ final class OpenConsumer {
     }
 
     private int wantedPrefetch() {
-        return stopped || idle
-                ? 1
-                : Math.min(QueueBounds.PREFETCH_MAX, ConsumerSettings.capacity(consume) + held.returnedEarly());
+        return stopped || idle ? 1 : ConsumerSettings.capacity(consume);
     }
 
     /**
@@ -414,27 +405,24 @@ final class OpenConsumer {
     private void check() {
         long now = System.nanoTime();
         boolean notifies;
-        boolean looksUp;
+
         lock.lock();
         try {
             checking = false;
-            notifies = held.unpark(now);
+            notifies = held.unthrottle(now);
             if (held.readyBatches(1, now) == 0) {
                 readySinceNanos = null;
             } else if (readySinceNanos == null) {
                 readySinceNanos = now;
-            } else if (held.handlerNanos() > 0 && now - readySinceNanos >= held.handlerNanos()) {
+            } else if (now - readySinceNanos >= held.handlerNanos()) {
                 idle = true;
             }
-            looksUp = !membersReportHandlerTime;
+
             scheduleCheck();
         } finally {
             lock.unlock();
         }
         adjustIntake();
-        if (looksUp) {
-            extender.lookUpHandlerTime(now);
-        }
         extender.check(now);
         if (notifies) {
             owner.ready();
@@ -611,9 +599,6 @@ final class OpenConsumer {
             caughtUpNanos = behind ? caughtUpNanos : nowNanos;
             behind = isLarge(taken);
             revoked = held.update(taken, caughtUpNanos, nowNanos);
-            if (!taken.messages().isEmpty()) {
-                membersReportHandlerTime = !taken.handlerTime().isZero();
-            }
             scheduleCheck();
             if (!taken.isUnknown()) {
                 failures = 0;

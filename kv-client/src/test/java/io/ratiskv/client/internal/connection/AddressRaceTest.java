@@ -120,6 +120,12 @@ class AddressRaceTest {
                 1 << 20,
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
         return new ConnectedCluster(
                 settings, host -> addresses.clone(), Duration.ofHours(1), name -> SteppedTime.running());

@@ -127,7 +127,7 @@ class DetourTest {
     }
 
     @Test
-    void an_older_member_is_not_asked_for_a_tunnel() {
+    void a_member_that_offers_no_tunnel_is_not_asked_for_one() {
         assertThatThrownBy(client(NEVER, follower.address()).call(AdminRpcs.status(internal), OPTIONS)::join)
                 .hasCauseInstanceOf(UnavailableException.class)
                 .hasMessageContaining("no such host: leader.internal");
@@ -284,6 +284,12 @@ class DetourTest {
                 Duration.ofMillis(500),
                 Duration.ZERO,
                 1 << 20,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());

@@ -77,6 +77,9 @@ class TlsRenewalTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(certificates),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
         return new ConnectedCluster(settings, InetAddress::getAllByName, Duration.ofHours(1), NioThread::new);
     }

@@ -95,16 +95,6 @@ class ClientLeasesTest {
     }
 
     @Test
-    void no_grant_number_is_sent_to_a_cluster_that_does_not_number_grants() {
-        store.leases().numberNoGrants();
-        Lease lease = leases.grant(TTL, 77);
-        awaitRenewal(lease);
-        assertThat(lease.state()).isEqualTo(Lease.State.ALIVE);
-        lease.close();
-        assertThat(store.leases().ids()).isEmpty();
-    }
-
-    @Test
     void keep_alives_ignore_the_limit_on_calls_in_flight() {
         Lease lease = leases.grant(TTL);
         member.script(request -> request.hasPut() ? Action.LOSE_REQUEST : Action.SERVE);

@@ -51,7 +51,7 @@ class LeaseKeeperTest {
         }
 
         @Override
-        public CompletableFuture<List<LeaseInfo>> list(List<Long> ids, int limit) {
+        public CompletableFuture<List<LeaseInfo>> list(List<Long> ids) {
             throw new AssertionError("no lease requires keys");
         }
 

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.ReceivedMessage;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** When a delivery is extended. Times are seconds since it was handed out, and the handler time is 60. */
 class HeldMessageTest {
-    private final HeldMessage held =
-            new HeldMessage(new ReceivedMessage(Message.to("jobs"), 1, 1, 1, 0, "", 1), 0, nanos(60));
+    private final HeldMessage held = new HeldMessage(
+            new ReceivedMessage(Message.to("jobs"), 1, 1, 1, 0, "", 1, Optional.empty(), Optional.empty()),
+            0,
+            nanos(60));
 
     private static long nanos(long seconds) {
         return Duration.ofSeconds(seconds).toNanos();

@@ -9,6 +9,7 @@ import io.ratiskv.client.Settlement;
 import io.ratiskv.client.internal.cluster.Taken;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -27,12 +28,13 @@ class RedeliveryThrottleTest {
 
     /** Delivers a message again, and advances the time until the consumer may take it. */
     private ReceivedMessage take(long id) {
-        ReceivedMessage message = new ReceivedMessage(Message.to("jobs"), id, 1, 2, 0, "", ++token);
+        ReceivedMessage message =
+                new ReceivedMessage(Message.to("jobs"), id, 1, 2, 0, "", ++token, Optional.empty(), Optional.empty());
         now += MILLI;
         held.update(new Taken(List.of(message), List.of(), false, Duration.ZERO), now, now);
         if (held.take(now).isEmpty()) {
             now += 1_000 * MILLI;
-            assertThat(held.unpark(now)).isTrue();
+            assertThat(held.unthrottle(now)).isTrue();
             assertThat(held.take(now)).hasSize(1);
         }
         return message;

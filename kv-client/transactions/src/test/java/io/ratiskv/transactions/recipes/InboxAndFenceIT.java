@@ -492,6 +492,6 @@ final class InboxAndFenceIT {
     }
 
     private static ReceivedMessage message(long id) {
-        return new ReceivedMessage(Message.to("orders"), id, 1, 1, 0, "", 1);
+        return new ReceivedMessage(Message.to("orders"), id, 1, 1, 0, "", 1, Optional.empty(), Optional.empty());
     }
 }

@@ -21,7 +21,6 @@ import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.cluster.ServerProcess;
-import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;

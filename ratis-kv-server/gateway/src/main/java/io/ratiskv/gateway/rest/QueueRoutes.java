@@ -23,8 +23,7 @@ final class QueueRoutes {
     static CompletableFuture<Reply> define(RestCall call) {
         QueueSpec spec = spec(call.text("queue"), call.body());
         boolean ifAbsent = call.flag("ifAbsent");
-        return (ifAbsent ? call.queues().declare(spec) : call.queues().define(spec))
-                .thenApply(Reply::created);
+        return (ifAbsent ? call.queues().declare(spec) : call.queues().define(spec)).thenApply(Reply::created);
     }
 
     private static QueueSpec spec(String name, Fields json) {
@@ -150,8 +149,7 @@ final class QueueRoutes {
         String pattern = call.textParameter("pattern").orElse(Binding.ALL);
         String topic = call.text("topic");
         String queue = call.text("queue");
-        return call.queues().bind(topic, queue, pattern)
-                .thenApply(Reply::created);
+        return call.queues().bind(topic, queue, pattern).thenApply(Reply::created);
     }
 
     static CompletableFuture<Reply> unbind(RestCall call) {

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -111,7 +112,10 @@ class LongPollsTest {
     }
 
     private void deliver(String queue, int request) {
-        receives.get(queue).get(request).complete(List.of(new ReceivedMessage(Message.to(queue), 1, 1, 1, 0, "", 1)));
+        receives.get(queue)
+                .get(request)
+                .complete(List.of(
+                        new ReceivedMessage(Message.to(queue), 1, 1, 1, 0, "", 1, Optional.empty(), Optional.empty())));
         calls.runTasks();
     }
 }

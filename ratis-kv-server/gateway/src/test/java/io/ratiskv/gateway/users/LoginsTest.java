@@ -135,6 +135,11 @@ class LoginsTest {
         }
 
         @Override
+        public List<Identity> identifyJwts(List<String> tokens, List<String> addresses) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public void renewTokens(List<String> tokens) {}
 
         @Override

@@ -2,7 +2,6 @@ package io.ratiskv.cli.console.api;
 
 import io.ratiskv.cli.text.JsonValue;
 import io.ratiskv.client.KvClient;
-import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.transactions.saga.SagaCensus;
 import io.ratiskv.transactions.saga.SagaStatus;
 import io.ratiskv.transactions.saga.SagaStatus.Phase;
@@ -98,11 +97,7 @@ final class SagaPages {
                                     .toList()))
                     .number("omitted", omitted.get())
                     .list("counts", census.counts(), SagaPages::count);
-            try {
-                answer.texts("withoutRunner", sagas.withoutRunner(census));
-            } catch (PermissionDeniedException noObserver) {
-                // Members of release 0.2 list queues only for users with observe. The sagas are shown regardless.
-            }
+            answer.texts("withoutRunner", sagas.withoutRunner(census));
             return answer.done();
         }
     }

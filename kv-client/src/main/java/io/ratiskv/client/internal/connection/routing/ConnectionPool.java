@@ -16,8 +16,6 @@ final class ConnectionPool implements Connection.Observer {
     final Remotes remotes;
     final LeaderTracker leader = new LeaderTracker();
     final HistoryPin history;
-    /** Whether all connected members have announced it. Thread: any. */
-    volatile boolean skipsDeletedKeys;
 
     private final Dialer dialer;
     private final MemberContact contact;
@@ -62,8 +60,6 @@ final class ConnectionPool implements Connection.Observer {
             return;
         }
         remote.established(connection);
-        skipsDeletedKeys =
-                remotes.connections().stream().filter(Connection::wasWelcomed).allMatch(Connection::skipsDeletedKeys);
         if (before != null && before != connection) {
             if (isWayAround(connection, before)) {
                 before.health(Connection.Health.BYPASSED);

@@ -40,11 +40,6 @@ public final class Members {
         return pool.history;
     }
 
-    /** Thread: any. */
-    public boolean skipsDeletedKeys() {
-        return pool.skipsDeletedKeys;
-    }
-
     public LeaderTracker leader() {
         return pool.leader;
     }

@@ -454,9 +454,8 @@ public final class SessionKeeper {
         } else if (code == ErrorCode.SESSION_WINDOW_FULL) {
             noRoom(write, through, id, failure);
         } else {
-            KvException reason = write.readsOnly()
-                    ? Errors.ofRead(failure.withoutEffect())
-                    : Errors.ofWrite(failure, write.request(), id);
+            KvException reason =
+                    write.readsOnly() ? Errors.ofRead(failure.withoutEffect()) : Errors.ofWrite(failure, id);
             if (code == ErrorCode.SESSION_FENCED && isCurrent(through)) {
                 fenced = true;
                 refusal = () ->
@@ -527,7 +526,7 @@ public final class SessionKeeper {
         call.whenComplete((found, unresolvable) -> {
             unresolved.running.remove(id);
             if (found == null || found.outcome() == Outcome.UNKNOWN) {
-                write.fail(Errors.ofWrite(failure, write.request(), id));
+                write.fail(Errors.ofWrite(failure, id));
             } else if (found.answer().isPresent()) {
                 write.succeed(found.answer().get());
             } else {
@@ -550,7 +549,7 @@ public final class SessionKeeper {
         }
         if (failure.maybeApplied() && !write.readsOnly()) {
             remember(id);
-            write.fail(Errors.ofWrite(failure, write.request(), id));
+            write.fail(Errors.ofWrite(failure, id));
         } else {
             // Safe to resubmit: the write is read-only, or it was rejected and can never be applied under an ended
             // session.

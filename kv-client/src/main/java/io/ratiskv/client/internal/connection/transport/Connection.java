@@ -182,10 +182,6 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         return welcome.getOpensTunnels();
     }
 
-    public boolean skipsDeletedKeys() {
-        return welcome.getSkipsDeletedKeys();
-    }
-
     public Progress progress() {
         return progress;
     }
@@ -300,7 +296,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Returns what the member has last said about its cluster; null before its welcome, or if it is too old. */
+    /** Returns what the member has last said about its cluster; null before its welcome. */
     public @Nullable Topology topology() {
         return topology;
     }
@@ -354,7 +350,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     @SuppressWarnings("ReferenceEquality") // Identity is meant.
     public void cancel(Exchange read, long requestId) {
         FrameWriter writer = frames;
-        if (welcome.getCancelsReads() && writer != null && open.get(requestId) == read) {
+        if (writer != null && open.get(requestId) == read) {
             // The response to this is dropped, like any response without an open exchange.
             writer.write(Outgoing.of(
                     open.nextId(),

@@ -53,7 +53,7 @@ final class TokenLogin extends ChannelInboundHandlerAdapter implements Exchange 
             context.fireChannelRead(message);
         } else if (response.hasWelcome()) {
             welcome = response;
-            start(context, response.getWelcome().getAcceptsJwt());
+            start(context);
         } else if (response.hasLogin() && welcome != null) {
             if (accept(response.getLogin())) {
                 renewLater();
@@ -72,16 +72,14 @@ final class TokenLogin extends ChannelInboundHandlerAdapter implements Exchange 
         }
     }
 
-    private void start(ChannelHandlerContext context, boolean supported) {
+    private void start(ChannelHandlerContext context) {
         Consumer<String> send = token -> {
             connection.loggingIn(false);
             offered = token;
             PasswordLogin.send(context, LoginRequest.newBuilder().setJwt(token));
         };
         String known = tokens.reusable();
-        if (!supported) {
-            PasswordLogin.refuse(context, "login", "a login with a token needs a member of release 0.6 or later");
-        } else if (known != null) {
+        if (known != null) {
             reused = true;
             send.accept(known);
         } else {

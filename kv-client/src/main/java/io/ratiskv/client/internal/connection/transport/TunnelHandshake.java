@@ -54,7 +54,7 @@ final class TunnelHandshake extends ChannelInboundHandlerAdapter {
         context.fireChannelRead(Response.newBuilder()
                 .setError(Error.newBuilder()
                         .setCode(ErrorCode.UNAVAILABLE)
-                        .setMessage("member " + relay + " is starting, or is too old to open a tunnel"))
+                        .setMessage("member " + relay + " is starting, and opens no tunnel yet"))
                 .build());
     }
 }
