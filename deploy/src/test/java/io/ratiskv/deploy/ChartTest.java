@@ -130,11 +130,7 @@ class ChartTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {
-                "defaults: 0.4",
-                "defaults: '0.7'",
-                "image: {useGlobalRegistry: true, useGlobalPullSecrets: true}"
-            })
+            strings = {"defaults=0.4", "defaults=0.7", "image.useGlobalRegistry=true,image.useGlobalPullSecrets=true"})
     void values_that_ask_for_the_only_behavior_change_nothing(String values) throws Exception {
         // The names of Jobs have a digest of all values.
         String digest = "-[0-9a-f]{8}\\b";
