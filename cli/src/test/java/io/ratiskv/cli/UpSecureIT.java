@@ -109,7 +109,7 @@ final class UpSecureIT {
         kvctl.run("kill", "n2").expect(0);
         // Simulates a cluster that was created without security.
         Files.setPosixFilePermissions(data("n2"), PosixFilePermissions.fromString("rwxr-xr-x"));
-        kvctl.run("up", "--set", "security.tls-provider=jdk").expect(0);
+        kvctl.run("up").expect(0);
         assertDataIsPrivate("n2");
         assertThat(kvctl.here("get", "greeting").expect(0).out()).isEqualTo("hello\n");
         assertLeadsWithoutNativeCryptography("n2");

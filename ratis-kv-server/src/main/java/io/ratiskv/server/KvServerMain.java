@@ -101,7 +101,6 @@ public final class KvServerMain {
             System.out.flush();
         }
         if (startup.config().isPresent()) {
-            startup.config().get().settings().warnings().forEach(LOG::warn);
             if (!Platform.CURRENT.supportsProduction()) {
                 LOG.warn(
                         "Members on {} are for development only: a power failure can lose acknowledged writes."

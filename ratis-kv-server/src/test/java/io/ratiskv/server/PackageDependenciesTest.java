@@ -513,7 +513,6 @@ class PackageDependenciesTest {
         classes.stream()
                 .flatMap(type -> type.getFields().stream())
                 .filter(field -> field.getRawType().isEquivalentTo(Setting.class))
-                .filter(field -> !field.getName().equals("TLS_PROVIDER")) // It is documented to have no effect.
                 .filter(field -> field.getAccessesToSelf().stream()
                         .map(JavaFieldAccess::getOrigin)
                         .noneMatch(PackageDependenciesTest::appliesSettings))

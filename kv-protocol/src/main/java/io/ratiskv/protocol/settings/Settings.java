@@ -14,15 +14,12 @@ public final class Settings {
     /** By key, in the order of declaration. */
     private final Map<String, Resolved> values;
 
-    private final List<String> warnings;
-
-    private Settings(Map<String, Resolved> values, List<String> warnings) {
+    private Settings(Map<String, Resolved> values) {
         this.values = values;
-        this.warnings = warnings;
     }
 
     static Settings none() {
-        return new Settings(Map.of(), List.of());
+        return new Settings(Map.of());
     }
 
     /** Returns the defaults of these settings. The required ones have no value. */
@@ -48,17 +45,7 @@ public final class Settings {
     private Settings with(Setting<?> setting, Resolved value) {
         Map<String, Resolved> changed = new LinkedHashMap<>(values);
         changed.put(setting.key(), value);
-        return new Settings(changed, warnings);
-    }
-
-    Settings withWarning(String warning) {
-        return new Settings(
-                values, Stream.concat(warnings.stream(), Stream.of(warning)).toList());
-    }
-
-    /** Describes the values that are valid, but may not mean what the operator intended. */
-    public List<String> warnings() {
-        return warnings;
+        return new Settings(changed);
     }
 
     /** Returns whether all these settings have valid values, so that a rule between them can be checked. */

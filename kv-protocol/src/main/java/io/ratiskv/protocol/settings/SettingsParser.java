@@ -102,11 +102,7 @@ public final class SettingsParser {
             return settings.withDefault(setting);
         }
         try {
-            Settings resolved = settings.with(setting, setting.type().parse(text.value()), text.origin());
-            return setting.type().isAmbiguous(text.value())
-                    ? resolved.withWarning(setting + " = \"" + text.value() + "\" (" + text.origin()
-                            + ") is read as minutes: write minutes with m, and months as days")
-                    : resolved;
+            return settings.with(setting, setting.type().parse(text.value()), text.origin());
         } catch (IllegalArgumentException invalid) {
             problems.add(setting + " = \"" + text.value() + "\" (" + text.origin() + ") " + invalid.getMessage());
             return settings;

@@ -28,8 +28,6 @@ public record ValueType<T>(String accepts, Function<String, T> parser, Function<
     /** A path, which is made absolute. */
     public static final ValueType<Path> PATH = of("path", ValueType::path);
 
-    private static final String DURATION = "duration";
-
     public static <T> ValueType<T> of(String accepts, Function<String, T> parser) {
         return new ValueType<>(accepts, parser, String::valueOf);
     }
@@ -47,9 +45,8 @@ public record ValueType<T>(String accepts, Function<String, T> parser, Function<
 
     /** A duration, written with ms, s, m, h or d. */
     public static ValueType<Duration> duration(String min, String max) {
-        // Settings have always accepted M for minutes.
-        Function<String, Duration> parser = text -> Units.parseDuration(text.toLowerCase(Locale.ROOT));
-        return between(new ValueType<>(DURATION, quantity(parser), Units::exactDuration), min, max);
+        return between(
+                new ValueType<Duration>("duration", quantity(Units::parseDuration), Units::exactDuration), min, max);
     }
 
     /** One of the constants of an enum, written in kebab case. */
@@ -65,11 +62,6 @@ public record ValueType<T>(String accepts, Function<String, T> parser, Function<
 
     public T parse(String text) {
         return parser.apply(text);
-    }
-
-    /** Returns whether the text is a duration in {@code M}, which is read as minutes but may be meant as months. */
-    boolean isAmbiguous(String text) {
-        return accepts.startsWith(DURATION) && text.strip().endsWith("M");
     }
 
     /** Returns the type of a comma-separated list of these values. */

@@ -16,12 +16,6 @@ public final class SecurityConfig {
         WRITES
     }
 
-    /** The values that {@code security.tls-provider} accepts. */
-    enum TlsProvider {
-        AUTO,
-        JDK
-    }
-
     public static final Setting<Optional<Path>> CERTIFICATES = Setting.optional(
             "security.certificates",
             ValueType.PATH,
@@ -62,15 +56,7 @@ public final class SecurityConfig {
                     + " administration (changes), those and every write (writes), or none (off). Applies only"
                     + " with security.certificates.");
 
-    static final Setting<TlsProvider> TLS_PROVIDER = Setting.of(
-            "security.tls-provider",
-            ValueType.choice(TlsProvider.class),
-            "auto",
-            "Has no effect, and is accepted so that existing configurations keep working. A member always uses the"
-                    + " JDK's TLS.");
-
-    static final List<Setting<?>> SETTINGS =
-            List.of(CERTIFICATES, ACCEPT_PLAINTEXT, MEMBER_NAMES, USER_NAME, AUDIT, TLS_PROVIDER);
+    static final List<Setting<?>> SETTINGS = List.of(CERTIFICATES, ACCEPT_PLAINTEXT, MEMBER_NAMES, USER_NAME, AUDIT);
 
     private SecurityConfig() {}
 }

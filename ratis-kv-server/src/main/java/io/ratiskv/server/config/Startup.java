@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * The result of parsing the command line: either a configuration to start with, or only text to print.
@@ -50,10 +49,7 @@ public record Startup(Optional<ServerConfig> config, String text) {
                             problem -> "With the heap of this JVM, the member would not start: " + problem + ".\n")
                     .or(() -> MemoryConfig.warning(config.memory()).map(warning -> warning + "\n"))
                     .orElse("");
-            String warnings = config.settings().warnings().stream()
-                    .map(warning -> "Warning: " + warning + ".\n")
-                    .collect(Collectors.joining());
-            return new Startup(Optional.empty(), table + warnings + "The configuration is valid.\n" + unless);
+            return new Startup(Optional.empty(), table + "The configuration is valid.\n" + unless);
         }
         if (heap.isPresent()) {
             throw new ConfigProblems(List.of(heap.get()));

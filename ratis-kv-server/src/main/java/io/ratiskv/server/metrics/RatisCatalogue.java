@@ -58,7 +58,6 @@ final class RatisCatalogue {
                     "dataQueueSize",
                     1,
                     "Tasks that are waiting for the log writer thread."),
-            gauge("log_data_queue_entries", "log_worker", "dataQueueSize", 1, "The same as ratis_log_queue_entries."),
             gauge(
                     "log_unsynced_entries",
                     "log_worker",
@@ -175,11 +174,6 @@ final class RatisCatalogue {
                     "grpc_log_appender",
                     "(.+)_latency",
                     "Round-trip time of append requests to each follower."),
-            timer(
-                    "grpc_append_latency_seconds",
-                    "grpc_log_appender",
-                    "(.+)_latency",
-                    "The same as ratis_appender_round_trip_seconds."),
             counter(
                     "grpc_success_messages_total",
                     "grpc_log_appender",

@@ -47,12 +47,11 @@ class SettingsTest {
     }
 
     @Test
-    void a_duration_with_a_capital_m_is_in_minutes_and_causes_a_warning() {
-        assertThat(resolve("--part.time=6M", "--part.count=2").warnings())
-                .containsExactly(
-                        "part.time = \"6M\" (flag) is read as minutes: write minutes with m, and months as days");
-        assertThat(resolve("--part.time=6m").warnings()).isEmpty();
-        assertThat(resolve("--part.time=1M").get(TIME)).isEqualTo(Duration.ofMinutes(1));
+    void a_duration_with_a_capital_m_is_refused_because_it_may_be_meant_as_months() {
+        assertThat(resolve("--part.time=1m").get(TIME)).isEqualTo(Duration.ofMinutes(1));
+        assertThat(resolve("--part.time=30S").get(TIME)).isEqualTo(Duration.ofSeconds(30));
+        assertThat(refusalOf("--part.time=1M"))
+                .isEqualTo("part.time = \"1M\" (flag) is ambiguous: write minutes with m, and months as days");
     }
 
     @Test

@@ -48,13 +48,6 @@ class StartupTest {
     }
 
     @Test
-    void a_check_warns_about_a_duration_that_may_be_meant_as_months() {
-        String[] check = {ENOUGH[0], ENOUGH[1], ENOUGH[2], ENOUGH[3], "--compaction.retain-time=6M", "--check-config"};
-
-        assertThat(read(check).text()).contains("Warning: compaction.retain-time = \"6M\" (flag) is read as minutes");
-    }
-
-    @Test
     void a_check_of_a_bad_configuration_fails() {
         assertThatThrownBy(() -> read("--check-config"))
                 .isInstanceOf(ConfigProblems.class)
