@@ -3,13 +3,11 @@ package io.ratiskv.server;
 import io.ratiskv.protocol.StatusResponse;
 import io.ratiskv.protocol.platform.Threads;
 import io.ratiskv.server.apply.ReplicatedState;
-import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.compaction.SpaceMonitor;
 import io.ratiskv.server.config.RaftConfig;
 import io.ratiskv.server.config.WatchConfig;
 import io.ratiskv.server.consensus.FailoverState;
 import io.ratiskv.server.consensus.Leadership.Peer;
-import io.ratiskv.server.consensus.MemberId;
 import io.ratiskv.server.consensus.NotAppendedException;
 import io.ratiskv.server.failover.FailingLeader;
 import io.ratiskv.server.failover.FastFailover;
@@ -79,6 +77,11 @@ final class BackgroundTasks {
         on.stops().push(timer::shutdownNow); // Stop it before the services that it uses.
         startPulse(applied);
         startPolling();
+        PeriodicTask.aligned(
+                timer,
+                LAG_CHECK_MILLIS,
+                "raise the log format",
+                () -> writing.raiseFormat(on.member().state()));
         PeriodicTask.aligned(timer, LAG_CHECK_MILLIS, "check for stalled Raft connections", hanging::check);
         PeriodicTask.aligned(timer, LAG_CHECK_MILLIS, "check for unresponsive members", silent::check);
         PeriodicTask.aligned(timer, LAG_CHECK_MILLIS, "log leader changes", leaderLog::check);
@@ -114,8 +117,7 @@ final class BackgroundTasks {
         Function<Peer, CompletableFuture<StatusResponse>> poll = peer -> round.computeIfAbsent(peer, peers()::statusOf);
         MemberFormats formats = new MemberFormats(
                 on.member().leadership(),
-                peer -> poll.apply(peer).thenApply(status -> Math.max(LogFormat.OLDEST, status.getLogFormatMax())),
-                this::logFormatAtFormation,
+                peer -> poll.apply(peer).thenApply(StatusResponse::getLogFormatMax),
                 writing.formats(),
                 on.parts().formats());
         LaggingMembers lagging = new LaggingMembers(
@@ -133,15 +135,6 @@ final class BackgroundTasks {
             lagging.check();
             failingLeader.check();
         });
-    }
-
-    /** A new cluster need not wait for a member that took part in forming it and has stopped since. */
-    private int logFormatAtFormation(Peer peer) {
-        return reading.access().isBeginning()
-                ? on.preGroup()
-                        .join()
-                        .logFormatOf(MemberId.parse(peer.memberId()).name())
-                : 0;
     }
 
     private LeaseExpirer expirer() {

@@ -76,11 +76,6 @@ final class ComparisonServices {
         }
 
         @Override
-        public CompletableFuture<Long> termOf(Peer peer) {
-            return peers.termOf(peer);
-        }
-
-        @Override
         public CompletableFuture<Void> transferLeadership(String to) {
             return member.group().transferLeadership(MemberId.parse(to), LeadershipTransfer.ATTEMPT);
         }

@@ -1,12 +1,13 @@
 package io.ratiskv.server;
 
 import io.ratiskv.protocol.platform.Threads;
-import io.ratiskv.protocol.settings.Settings;
 import io.ratiskv.server.apply.ReplicatedState;
+import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.command.LogFormats;
 import io.ratiskv.server.compaction.SpaceMonitor;
 import io.ratiskv.server.config.QueueConfig;
 import io.ratiskv.server.config.RaftConfig;
+import io.ratiskv.server.consensus.Leadership.Voters;
 import io.ratiskv.server.consensus.NotAppendedException;
 import io.ratiskv.server.live.LiveQueueFacts;
 import io.ratiskv.server.live.LiveQuotaFacts;
@@ -23,6 +24,7 @@ import io.ratiskv.server.space.MessageAdmission;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 
 /** Holds the services on the write path: the log format gate, the batcher, and the space and quota checks. */
 record WriteServices(FormatGate formats, WriteBatcher writes, SpaceMonitor space, StorageAdmission quotas) {
@@ -32,7 +34,10 @@ record WriteServices(FormatGate formats, WriteBatcher writes, SpaceMonitor space
         LiveQueueFacts queues = new LiveQueueFacts(on.member().state());
         SpaceMonitor space = new SpaceMonitor(
                 on.config().settings(),
-                new MessageAdmission(messageBounds(on.config().settings()), queues),
+                new MessageAdmission(
+                        QueueConfig.maxMessages(
+                                on.config().settings(), Runtime.getRuntime().maxMemory()),
+                        queues),
                 queues,
                 on.preGroup().directory().root(),
                 on.member(),
@@ -41,10 +46,10 @@ record WriteServices(FormatGate formats, WriteBatcher writes, SpaceMonitor space
         StorageAdmission quotas = new StorageAdmission(facts);
         LiveState live = on.member().state();
         WriteFacts writeFacts = new WriteFacts(
-                command -> quotas.admit(command).and(() -> space.admitMessages(command, formats.inUse())),
+                command -> quotas.admit(command).and(() -> space.admitMessages(command)),
                 facts::copies,
                 id -> ask(live, state -> state.leases().weightOf(id), 1),
-                on.preGroup().history()::idToStore);
+                () -> on.preGroup().history().idToStore(() -> hasGreetedAll(on)));
         AlarmClock writesDue = on.alarm(System::nanoTime);
         WriteBatcher writes = new WriteBatcher(
                 on.log(),
@@ -60,6 +65,21 @@ record WriteServices(FormatGate formats, WriteBatcher writes, SpaceMonitor space
         on.stops().push(writes::close);
         on.stops().push(space::close);
         return new WriteServices(formats, writes, space, quotas);
+    }
+
+    /** Has a leader raise the state of an earlier release to {@link LogFormat#WRITTEN_MIN}, even if no client writes. */
+    void raiseFormat(LiveState live) {
+        int least = LogFormat.WRITTEN_MIN;
+        if (ask(live, state -> state.isEmpty() ? least : state.format(), least) < least) {
+            var _ = writes.passTime(); // The next call repeats an attempt that has failed.
+        }
+    }
+
+    private static boolean hasGreetedAll(CoreServices on) {
+        Voters voters = on.member().leadership().voters();
+        return Stream.concat(voters.current().stream(), voters.previous().stream())
+                .allMatch(peer -> peer.memberId().equals(voters.self())
+                        || on.preGroup().peers().connected(peer));
     }
 
     /**
@@ -87,11 +107,5 @@ record WriteServices(FormatGate formats, WriteBatcher writes, SpaceMonitor space
         ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor(Threads.named("propose"));
         stops.push(executor::shutdown);
         return ProposeThread.of(executor);
-    }
-
-    private static MessageAdmission.Bounds messageBounds(Settings settings) {
-        long heapBytes = Runtime.getRuntime().maxMemory();
-        return new MessageAdmission.Bounds(
-                QueueConfig.maxMessages(settings, heapBytes), QueueConfig.maxMessagesOnDisk(settings, heapBytes));
     }
 }

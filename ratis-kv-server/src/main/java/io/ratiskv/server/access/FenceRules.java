@@ -9,8 +9,8 @@ import io.ratiskv.server.command.LogFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a writer from defeating a protected range. From {@link LogFormat#OWNED_GRANTS} on, the rules are checked when a
- * command is applied; before that, the leader checks them at admission.
+ * Keeps a writer from defeating a protected range. The rules are checked when a command is applied, from
+ * {@link LogFormat#OWNED_GRANTS} on.
  */
 public final class FenceRules {
     private FenceRules() {}

@@ -26,7 +26,7 @@ final class QueueDefinitions {
     static QueueSettings settings(QueueSpec spec, @Nullable QueueSettings known, boolean knowsDeadLetterQueues) {
         boolean letters = knowsDeadLetterQueues && definesDeadLetterQueue(spec, known);
         String named = spec.getDeadLetterQueue();
-        // Older clients do not know these two, and must not reset them.
+        // A definition that omits these two does not reset them.
         Backoff keptBackoff = known == null ? null : known.backoff();
         long keptTimeToLive = known == null ? 0 : known.timeToLiveMillis();
         return new QueueSettings(

@@ -23,7 +23,6 @@ import io.ratiskv.server.access.AccessTable;
 import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.access.Visibility;
-import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.queue.BindingOwner;
 import io.ratiskv.server.queue.DroppedMessages;
 import io.ratiskv.server.queue.MessageInfo;
@@ -321,18 +320,14 @@ public final class QueueQueries {
     public record Discards(String topic, long messages, long lastMillis, boolean isProblem) {}
 
     /** Returns the topics that have most recently discarded messages. */
-    public List<Discards> discards(int logFormat) {
+    public List<Discards> discards() {
         return underLock(() -> queues.dropped().topics().stream()
-                .map(one ->
-                        new Discards(one.topic(), one.messages(), one.lastMillis(), isProblem(one.topic(), logFormat)))
+                .map(one -> new Discards(
+                        one.topic(),
+                        one.messages(),
+                        one.lastMillis(),
+                        queues.unroutedOf(one.topic()) == Unrouted.REPORT))
                 .toList());
-    }
-
-    /** Without definitions, an operator cannot declare that patterns filter on purpose. */
-    private boolean isProblem(String topic, int logFormat) {
-        return logFormat >= LogFormat.LASTING_BINDINGS
-                ? queues.unroutedOf(topic) == Unrouted.REPORT
-                : !queues.isTopic(topic);
     }
 
     /** The number of queues. */

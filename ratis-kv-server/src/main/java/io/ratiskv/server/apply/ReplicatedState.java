@@ -311,7 +311,7 @@ public final class ReplicatedState implements AutoCloseable {
 
     /** The format that the state has, or gets without an operator once every member reads it. */
     public int settledFormat() {
-        return isEmpty() ? supportedFormat() : Math.max(format(), beganWith());
+        return isEmpty() ? supportedFormat() : Math.max(LogFormat.WRITTEN_MIN, Math.max(format(), beganWith()));
     }
 
     /**
@@ -418,11 +418,6 @@ public final class ReplicatedState implements AutoCloseable {
      */
     public ReadView readAt(long revision) {
         return mvcc.viewAt(revision);
-    }
-
-    /** Whether applying the command now would read more than {@link WriteTxn#READ_BYTES_MAX}. Reads up to that much. */
-    public boolean readsTooMuch(Command command) {
-        return CommandReads.exceedBound(command, mvcc.beginProbe());
     }
 
     /** Looks up the outcome of a write; empty if there is no such session. Waits while an entry is being applied. */

@@ -2,8 +2,6 @@ package io.ratiskv.server.audit;
 
 import com.google.protobuf.ByteString;
 import io.ratiskv.protocol.AccessRequest;
-import io.ratiskv.protocol.AccessResponse;
-import io.ratiskv.protocol.AffectedBinding;
 import io.ratiskv.protocol.MembershipRequest;
 import io.ratiskv.protocol.Operation;
 import io.ratiskv.protocol.OperationResult;
@@ -16,7 +14,6 @@ import io.ratiskv.protocol.SubjectBinding;
 import io.ratiskv.protocol.TokenSubject;
 import io.ratiskv.protocol.TxnRequest;
 import io.ratiskv.protocol.TxnResponse;
-import io.ratiskv.protocol.shell.BindCommand;
 import io.ratiskv.server.access.ActiveQuota;
 import io.ratiskv.server.audit.AuditEvent.Action;
 import java.util.ArrayList;
@@ -72,10 +69,7 @@ final class AuditedActions {
             case COMPACT ->
                 about("compact", "", Long.toString(request.getCompact().getRevision()));
             case MEMBERSHIP -> membership(request.getMembership());
-            case ACCESS -> {
-                access(request.getAccess());
-                affected(answer.getAccess());
-            }
+            case ACCESS -> access(request.getAccess());
             default -> about(RequestAudit.word(request.getBodyCase()), "", "");
         }
     }
@@ -211,22 +205,6 @@ final class AuditedActions {
     private void binding(String change, SubjectBinding binding) {
         TokenSubject subject = binding.getSubject();
         about(change, binding.getUser(), subject.getIssuer() + " " + subject.getSubject());
-    }
-
-    private void affected(AccessResponse response) {
-        List<AffectedBinding> deleted = response.getBindingsList().stream()
-                .filter(AffectedBinding::getDeleted)
-                .toList();
-        for (AffectedBinding binding : deleted) {
-            about(
-                    "binding_deleted",
-                    binding.getQueue(),
-                    BindCommand.of(binding.getTopic(), binding.getQueue(), binding.getPattern()));
-        }
-        // One change either deletes or keeps all bindings that it affects.
-        if (!deleted.isEmpty() && response.getBindingsOmitted() > 0) {
-            about("binding_deleted", "", response.getBindingsOmitted() + " more, which the members' logs list");
-        }
     }
 
     private void grants(String change, RoleGrants role) {

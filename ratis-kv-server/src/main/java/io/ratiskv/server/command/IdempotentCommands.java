@@ -28,7 +28,7 @@ public final class IdempotentCommands {
         };
     }
 
-    /** Whether the command has a key and is no transaction, which needs {@link LogFormat#KEYED_COMMANDS}. */
+    /** Whether the command has a key and is no transaction. */
     public static boolean hasKeyOutsideTransaction(Command command) {
         return !command.hasTxn() && !keyOf(command).isEmpty();
     }

@@ -11,7 +11,8 @@ import java.util.function.ToIntFunction;
  * @param neededBy returns the format that a command needs
  */
 public record LogFormats(int oldest, int newest, ToIntFunction<Command> neededBy) {
-    public static final LogFormats OURS = new LogFormats(LogFormat.OLDEST, LogFormat.VERSION, LogFormat::neededBy);
+    public static final LogFormats OURS =
+            new LogFormats(LogFormat.OLDEST, LogFormat.VERSION, command -> LogFormat.WRITTEN_MIN);
 
     public LogFormats {
         if (oldest < 1 || newest < oldest) {

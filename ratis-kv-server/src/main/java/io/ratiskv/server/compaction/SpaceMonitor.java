@@ -4,6 +4,7 @@ import io.ratiskv.protocol.Space;
 import io.ratiskv.protocol.StatusResponse;
 import io.ratiskv.protocol.settings.Settings;
 import io.ratiskv.server.command.Command;
+import io.ratiskv.server.config.QueueConfig;
 import io.ratiskv.server.config.StorageConfig;
 import io.ratiskv.server.consensus.Admission;
 import io.ratiskv.server.consensus.Leadership.Peer;
@@ -48,6 +49,7 @@ public final class SpaceMonitor implements AutoCloseable {
     private final GroupSpace group = new GroupSpace(System::nanoTime);
     private final WriteAdmission admission;
     private final MessageAdmission messages;
+    private final int messagesInMemoryMax;
     private final SpaceReclaimer reclaimer;
 
     public SpaceMonitor(
@@ -59,6 +61,8 @@ public final class SpaceMonitor implements AutoCloseable {
             FatalFaultHandler faults) {
         this.member = member;
         this.messages = messages;
+        this.messagesInMemoryMax =
+                QueueConfig.maxMessagesInMemory(settings, Runtime.getRuntime().maxMemory());
         SpaceLimits limits = new SpaceLimits(
                 settings.get(StorageConfig.QUOTA_BYTES),
                 settings.get(StorageConfig.MIN_FREE_BYTES),
@@ -109,11 +113,7 @@ public final class SpaceMonitor implements AutoCloseable {
         return peer -> statusOf.apply(peer).thenApply(status -> {
             if (status.hasSpace()) {
                 group.received(peer.memberId(), SpaceMessages.report(status.getSpace()));
-                messages.received(
-                        peer.memberId(),
-                        new MessageAdmission.Bounds(
-                                status.getSpace().getQueueMessagesMax(),
-                                status.getSpace().getQueueMessagesOnDiskMax()));
+                messages.received(peer.memberId(), status.getSpace().getQueueMessagesOnDiskMax());
             }
             return status.getAppliedIndex();
         });
@@ -125,8 +125,8 @@ public final class SpaceMonitor implements AutoCloseable {
     }
 
     /** See {@link MessageAdmission#admit}. */
-    public Admission admitMessages(Command command, int format) {
-        return messages.admit(command, format);
+    public Admission admitMessages(Command command) {
+        return messages.admit(command);
     }
 
     /** Returns a refusal if this member's disk is too full for anything other than writes to use space. */
@@ -179,8 +179,8 @@ public final class SpaceMonitor implements AutoCloseable {
     /** Returns this member's space report for other members. */
     public Space message() {
         return SpaceMessages.message(report()).toBuilder()
-                .setQueueMessagesMax(messages.own().inMemory())
-                .setQueueMessagesOnDiskMax(messages.own().onDisk())
+                .setQueueMessagesMax(messagesInMemoryMax)
+                .setQueueMessagesOnDiskMax(messages.own())
                 .build();
     }
 

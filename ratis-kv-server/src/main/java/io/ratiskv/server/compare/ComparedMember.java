@@ -17,11 +17,8 @@ public interface ComparedMember {
     /** The term of an entry in this member's log; 0 if it is not there. May block briefly. */
     long termInLog(long index);
 
-    /** Asks another member; fails if it does not respond in time. Releases up to 0.3 send only their state hash. */
+    /** Asks another member; fails if it does not respond in time. */
     CompletableFuture<HashResponse> ask(Peer peer, ComparisonRequest request);
-
-    /** Asks another member for its current term; fails if it does not respond in time. */
-    CompletableFuture<Long> termOf(Peer peer);
 
     /** Fails if the member with this Raft id does not become the leader in time. */
     CompletableFuture<Void> transferLeadership(String to);

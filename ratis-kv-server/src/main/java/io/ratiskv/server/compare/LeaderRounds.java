@@ -72,15 +72,10 @@ final class LeaderRounds {
         MarkComparison marks = new MarkComparison();
         Set<Long> indexes = new TreeSet<>();
         Set<String> digesting = new TreeSet<>();
-        Map<String, AppliedMark> ofOlderReleases = new TreeMap<>();
         first.forEach((id, response) -> {
-            if (response.hasComparison()) {
-                marks.add(id, response.getComparison().getNewest());
-                indexes.add(response.getComparison().getNewest().getIndex());
-            } else {
-                ofOlderReleases.put(id, markIn(response));
-                indexes.add(response.getAppliedIndex());
-            }
+            AppliedMark newest = response.getComparison().getNewest();
+            marks.add(id, newest);
+            indexes.add(newest.getIndex());
             if (response.getComparison().getRowsVersion() == ComparableRows.VERSION) {
                 digesting.add(id);
             }
@@ -102,38 +97,9 @@ final class LeaderRounds {
                 digests.put(id, comparison.getRows());
             }
         });
-        for (Peer peer : responsive) {
-            AppliedMark mark = ofOlderReleases.get(peer.memberId());
-            if (mark != null && isBetweenEntries(peer, mark.getIndex())) {
-                marks.add(peer.memberId(), mark);
-            } else if (mark != null) {
-                marks.addIfEqual(peer.memberId(), mark);
-            }
-        }
         marks.recordIn(findings);
         rows.received(digests, peers.keySet());
         return voters.isMajority(second.keySet());
-    }
-
-    private static AppliedMark markIn(HashResponse response) {
-        return AppliedMark.newBuilder()
-                .setIndex(response.getAppliedIndex())
-                .setHash(response.getHash())
-                .build();
-    }
-
-    /**
-     * Releases up to 0.3 report the hash of a partly applied entry under the index of the previous one. That is ruled
-     * out if the member is still in this term, whose leader has no later entry.
-     */
-    private boolean isBetweenEntries(Peer peer, long index) throws InterruptedException {
-        if (member.leadership().lastEntry().index() != index) {
-            return false;
-        }
-        LogStatus status = member.leadership().status();
-        return status.isLeader()
-                && status.term() == term
-                && Responses.await(Map.of(peer.memberId(), member.termOf(peer))).containsValue(term);
     }
 
     private Map<String, HashResponse> ask(Collection<Peer> peers, Voters voters, ComparisonRequest request)

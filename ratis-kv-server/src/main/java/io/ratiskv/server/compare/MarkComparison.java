@@ -27,13 +27,6 @@ final class MarkComparison {
         }
     }
 
-    /** Adds a hash that may be of a partly applied entry, so that it proves something only if it equals another. */
-    void addIfEqual(String member, AppliedMark mark) {
-        if (hashes.getOrDefault(mark.getIndex(), Map.of()).containsValue(mark.getHash())) {
-            add(member, mark);
-        }
-    }
-
     void recordIn(Findings findings) {
         record(Subject.LOG_ENTRY, terms, findings);
         record(Subject.STATE_HASH, hashes, findings);

@@ -2,7 +2,7 @@
  * Compares the members continuously: their log entries and state hashes at equal indexes, and their stored rows. Start
  * with {@link MemberComparison}.
  *
- * <p>Invariants: only values at the same log index are compared, so a member that is slow, silent or of an older release
+ * <p>Invariants: only values at the same log index are compared, so a member that is slow or silent
  * never counts as different. A difference is forgotten only when the members agree again or have left the cluster.
  * Nothing here changes the state, writes to the log or stops a member.
  *

@@ -33,16 +33,16 @@ public final class QueueConfig {
 
     private QueueConfig() {}
 
-    /** Returns the effective limit from log format 5 on, when the backlog is on disk. A quota of 0 is unlimited. */
-    public static int maxMessagesOnDisk(Settings settings, long heapBytes) {
+    /** Returns the effective limit. A quota of 0 is unlimited. */
+    public static int maxMessages(Settings settings, long heapBytes) {
         int maxMessages = settings.get(MAX_MESSAGES);
         long quotaBytes = settings.get(StorageConfig.QUOTA_BYTES);
         long byQuota = quotaBytes == 0 ? MESSAGES_MAX : Math.min(MESSAGES_MAX, quotaBytes / QUOTA_BYTES_PER_MESSAGE);
-        return maxMessages > 0 ? maxMessages : (int) Math.max(byQuota, maxMessages(settings, heapBytes));
+        return maxMessages > 0 ? maxMessages : (int) Math.max(byQuota, maxMessagesInMemory(settings, heapBytes));
     }
 
-    /** Returns the effective limit below log format 5, when all messages are in memory. */
-    public static int maxMessages(Settings settings, long heapBytes) {
+    /** Returns how many messages the heap can hold. Members report it for {@code Space.queue_messages_max}. */
+    public static int maxMessagesInMemory(Settings settings, long heapBytes) {
         int maxMessages = settings.get(MAX_MESSAGES);
         return maxMessages > 0
                 ? maxMessages

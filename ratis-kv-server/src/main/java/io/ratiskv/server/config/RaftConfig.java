@@ -60,13 +60,17 @@ public final class RaftConfig {
                     + " gRPC, like all other Raft traffic. That is slower, and is intended for ruling out a"
                     + " fault in the direct connections. Members may use different values.");
 
+    /** The newest log format of the previous release. */
+    public static final int LOG_FORMAT_MIN = 8;
+
     public static final Setting<Integer> LOG_FORMAT = Setting.of(
             "raft.log-format",
             ValueType.count(0, 1_000),
             "0",
-            "Minimum format of log entries, and therefore of the store. It takes effect once every"
-                    + " member supports it. 0 means the newest format of the version that created the cluster."
-                    + " Raise it only when an upgrade is complete and will not be rolled back: versions that do"
+            "Minimum format of log entries, and therefore of the store: 0, or " + LOG_FORMAT_MIN
+                    + " or more. It takes effect once every member supports it. 0 means the newest format of the"
+                    + " version that created the cluster, and at least " + LOG_FORMAT_MIN
+                    + ". Raise it only when an upgrade is complete and will not be rolled back: versions that do"
                     + " not support the format can no longer start.");
 
     static final List<Setting<?>> SETTINGS = List.of(
@@ -81,6 +85,13 @@ public final class RaftConfig {
     private RaftConfig() {}
 
     static void check(Settings settings, Problems problems) {
+        if (settings.have(LOG_FORMAT)) {
+            int format = settings.get(LOG_FORMAT);
+            problems.check(
+                    format == 0 || format >= LOG_FORMAT_MIN,
+                    LOG_FORMAT + " is " + format + ", but a leader writes at least format " + LOG_FORMAT_MIN
+                            + ": remove the setting, or set it to " + LOG_FORMAT_MIN);
+        }
         if (settings.have(ELECTION_TIMEOUT_MIN, ELECTION_TIMEOUT_MAX)) {
             // With equal bounds, all members would start their elections at the same time, repeatedly.
             problems.check(

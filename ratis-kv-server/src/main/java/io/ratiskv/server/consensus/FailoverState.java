@@ -8,6 +8,6 @@ import io.ratiskv.server.command.LogPosition;
  * @param term its current term
  * @param lastEntry the end of its log
  * @param reachesLeader whether it is the leader, or receives both responses from the leader's client port and its
- *     heartbeats; release 0.5 reports only whether it has a connection, and builds without the field report false
+ *     heartbeats
  */
 public record FailoverState(long term, LogPosition lastEntry, boolean reachesLeader) {}

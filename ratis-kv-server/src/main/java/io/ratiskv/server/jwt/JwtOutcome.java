@@ -16,7 +16,7 @@ public enum JwtOutcome {
             + " have one, add its client_id to security.jwt.client-ids"),
     EXPIRED("has expired"),
     NOT_YET_VALID("is not valid yet: compare the clocks of its issuer and of the member"),
-    UNBOUND("is not bound to a user: run 'kvctl user add-subject', which needs log format 8"),
+    UNBOUND("is not bound to a user: run 'kvctl user add-subject'"),
     DISABLED("belongs to a disabled user"),
     OTHER_USER("belongs to another user than this connection"),
     NOT_RENEWED("has expired without a renewal"),

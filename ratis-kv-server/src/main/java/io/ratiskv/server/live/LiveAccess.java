@@ -143,24 +143,6 @@ public final class LiveAccess implements AccessCheck {
     }
 
     @Override
-    public int logFormat() {
-        try {
-            return live.get().format();
-        } catch (NotAppendedException installing) {
-            return 0;
-        }
-    }
-
-    @Override
-    public long revision() {
-        try {
-            return live.get().revision();
-        } catch (NotAppendedException installing) {
-            return 0;
-        }
-    }
-
-    @Override
     public boolean isBeginning() {
         return isWithoutUsers(true);
     }

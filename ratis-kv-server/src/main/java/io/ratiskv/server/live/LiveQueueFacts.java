@@ -2,9 +2,7 @@ package io.ratiskv.server.live;
 
 import io.ratiskv.protocol.TopicBinding;
 import io.ratiskv.server.apply.ReplicatedState;
-import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.consensus.NotAppendedException;
-import io.ratiskv.server.queue.QueueBounds;
 import io.ratiskv.server.queue.QueueSettings;
 import io.ratiskv.server.raft.LiveState;
 import io.ratiskv.server.space.QueueFacts;
@@ -22,11 +20,6 @@ public final class LiveQueueFacts implements QueueFacts {
 
     public LiveQueueFacts(LiveState live) {
         this.live = live;
-    }
-
-    @Override
-    public boolean keepsBacklogOnDisk() {
-        return state().map(state -> state.format() >= LogFormat.BOUNDED_APPLY).orElse(false);
     }
 
     @Override
@@ -56,11 +49,6 @@ public final class LiveQueueFacts implements QueueFacts {
     }
 
     @Override
-    public int weightOfId(String messageId) {
-        return QueueBounds.weightOfId(messageId);
-    }
-
-    @Override
     public List<String> queuesOf(String topic, String routingKey) {
         return state().map(state -> state.queues().routes().queuesOf(topic, routingKey))
                 .orElse(List.of());
@@ -81,15 +69,10 @@ public final class LiveQueueFacts implements QueueFacts {
     }
 
     @Override
-    public Optional<String> closedByDeadLetters(String queue) {
-        return state().flatMap(state -> state.queues().routes().closedByDeadLetters(queue));
-    }
-
-    @Override
-    public @Nullable DeadLetterRoute deadLetterRoute(String queue) {
+    public @Nullable String deadLetterQueueOf(String queue) {
         QueueSettings settings =
                 state().map(state -> state.queues().routes().settingsOf(queue)).orElse(null);
-        return settings == null ? null : new DeadLetterRoute(settings.deadLetterQueue(), settings.deadHoldsGroup());
+        return settings == null ? null : settings.deadLetterQueue();
     }
 
     private Optional<ReplicatedState> state() {

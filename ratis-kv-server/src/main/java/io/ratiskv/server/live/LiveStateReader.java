@@ -23,7 +23,6 @@ import io.ratiskv.protocol.TakeResponse;
 import io.ratiskv.protocol.TopicListRequest;
 import io.ratiskv.protocol.TopicListResponse;
 import io.ratiskv.server.access.Caller;
-import io.ratiskv.server.apply.CommandReads;
 import io.ratiskv.server.apply.ReplicatedState;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.RangeEncoder;
@@ -87,30 +86,6 @@ public final class LiveStateReader implements StateReader {
             return live.get().firstServedRevision();
         } catch (NotAppendedException noStore) {
             return 0; // The read reports it.
-        }
-    }
-
-    @Override
-    public boolean needsProbe(Command command) {
-        if (!command.hasTxn() && !command.hasCommit()) {
-            return false;
-        }
-        try {
-            return CommandReads.needsProbe(command, live.get().format());
-        } catch (NotAppendedException noStore) {
-            return true; // The probe reports it.
-        }
-    }
-
-    @Override
-    public void probeReads(Command command) {
-        if (answer(() -> state().readsTooMuch(command))) {
-            throw new ReadRefusedException(Refusal.tooLarge(
-                    command.hasTxn() ? "txn" : "commit.reads",
-                    "the transaction would read more than " + WriteTxn.READ_BYTES_MAX
-                            + " bytes of keys and values while all other writes wait; use smaller ranges",
-                    WriteTxn.READ_BYTES_MAX,
-                    0));
         }
     }
 

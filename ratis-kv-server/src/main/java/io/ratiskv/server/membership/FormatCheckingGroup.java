@@ -1,7 +1,6 @@
 package io.ratiskv.server.membership;
 
 import io.ratiskv.protocol.IdentifyResponse;
-import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.MemberId;
 import io.ratiskv.server.membership.MembershipRefused.Reason;
@@ -50,7 +49,7 @@ public final class FormatCheckingGroup implements Group {
 
     /** @throws MembershipRefused if the member does not read what is in use */
     static void requireReads(GroupMember newcomer, IdentifyResponse answer, int used) {
-        int reads = Math.max(LogFormat.OLDEST, answer.getLogFormatMax());
+        int reads = answer.getLogFormatMax();
         if (reads < used) {
             throw new MembershipRefused(
                     Reason.TOO_OLD,

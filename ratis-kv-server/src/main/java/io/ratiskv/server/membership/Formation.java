@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
@@ -38,7 +37,6 @@ public final class Formation {
     private final String origin;
     private final AddressProbe others;
     private final Consumer<String> note;
-    private final Map<String, Integer> logFormats = new ConcurrentHashMap<>();
     private volatile List<GroupMember> proposal = List.of();
     private String noted = "";
 
@@ -79,13 +77,6 @@ public final class Formation {
     }
 
     /**
-     * The newest log format that another member last reported it can read; 0 if it has not responded or does not know.
-     */
-    public int logFormatOf(String name) {
-        return logFormats.getOrDefault(name, 0);
-    }
-
-    /**
      * Polls every member once, and blocks until the slowest response. An empty result means that another round is
      * needed.
      */
@@ -103,7 +94,6 @@ public final class Formation {
                 IdentifyResponse found = answer.join();
                 if (found.getMember().getId().equals(peer.name())) {
                     answers.put(peer.name(), found);
-                    logFormats.put(peer.name(), found.getLogFormatMax());
                 } else {
                     missing.add(peer.name() + " (at " + peer.clientAddress() + " is "
                             + found.getMember().getId() + ")");

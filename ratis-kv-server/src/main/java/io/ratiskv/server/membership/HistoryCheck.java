@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -23,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * Knows the id of this member's history, and compares it with that of every member that it greets or is greeted by.
  *
  * <p>The id is a digest of the founders' incarnations, which are random. The founders therefore know it before the first
- * entry, also in a cluster that an earlier release has founded. The others learn it from them, and log format 7 stores
- * it in the state. If no member knows it by then, the leader draws one.
+ * entry, also in a cluster that an earlier release has founded. The others learn it from them, and the leader stores it
+ * in the state. If no member knows it, the leader draws one.
  *
  * <p>Thread: any; never blocks.
  */
@@ -105,13 +106,19 @@ public final class HistoryCheck implements Introductions {
         return isFounder;
     }
 
-    /** Returns the id that the leader's next entry of format 7 must store; empty if the state has one. */
-    public String idToStore() {
+    /**
+     * Returns the id that the leader's next entry must store. It is empty if the state has one, and while a member that
+     * may know the id has not been asked: clients would take a second id for another cluster.
+     *
+     * @param hasGreetedAll whether all other members have responded to this one's greeting
+     */
+    public String idToStore(BooleanSupplier hasGreetedAll) {
         if (!local.storedId().isEmpty()) {
             return "";
         }
-        // A format is activated only after all members have responded, and so have told what they know.
-        return known.isEmpty() ? digits(UUID.randomUUID()) : known;
+        boolean mayDraw = hasGreetedAll.getAsBoolean();
+        String learned = known;
+        return learned.isEmpty() && mayDraw ? digits(UUID.randomUUID()) : learned;
     }
 
     @Override
@@ -128,13 +135,6 @@ public final class HistoryCheck implements Introductions {
     public void welcomed(Peer peer, Welcome welcome) {
         MemberId expected = MemberId.parse(peer.memberId());
         MemberId found = new MemberId(welcome.getMemberId(), welcome.getIncarnation());
-        // Release 0.4 names no history, but a process that leads under another incarnation cannot be in this one.
-        if (!welcome.hasTopology()
-                && isOtherIncarnation(found, expected)
-                && found.name().equals(MemberId.nameOf(welcome.getLeader().getMemberId()))) {
-            report(found.name(), "");
-            return;
-        }
         boolean isOther = compare(found.name(), welcome.getTopology().getHistoryId(), found.equals(expected));
         if (!isOther && isOtherIncarnation(found, expected)) {
             local.foundIncarnation(found);
@@ -155,7 +155,7 @@ public final class HistoryCheck implements Introductions {
         }
     }
 
-    /** Handles a Raft request that is not for this member. Members of release 0.4 send no introduction. */
+    /** Handles a Raft request that is not for this member. It may arrive before any greeting. */
     public void misaddressed(MemberId sender, MemberId addressee) {
         if (isOtherIncarnation(addressee, self)) {
             local.claimed(new Claim(sender, addressee, false));
@@ -205,7 +205,7 @@ public final class HistoryCheck implements Introductions {
                         "Two clusters have one name: this member has history {}, and a member {} has history {}.",
                         id(),
                         name,
-                        theirs.isEmpty() ? "unknown" : theirs);
+                        theirs);
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.ratiskv.server.membership;
 
+import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.command.LogFormats;
 import io.ratiskv.server.consensus.Leadership;
 import io.ratiskv.server.consensus.Leadership.Peer;
@@ -8,7 +9,6 @@ import io.ratiskv.server.propose.FormatGate;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
@@ -22,33 +22,27 @@ import java.util.stream.Stream;
 public final class MemberFormats {
     private final Leadership leadership;
     private final Function<Peer, CompletableFuture<Integer>> formatOf;
-    private final ToIntFunction<Peer> ofSilent;
     private final FormatGate gate;
-    private final int oldest;
     private final int own;
 
     /**
      * @param formatOf asks a member for the newest format that it supports; fails if it does not respond
-     * @param ofSilent the format to assume for a member that does not respond; 0 means the oldest format
      * @param formats the formats that this member supports
      */
     public MemberFormats(
             Leadership leadership,
             Function<Peer, CompletableFuture<Integer>> formatOf,
-            ToIntFunction<Peer> ofSilent,
             FormatGate gate,
             LogFormats formats) {
         this.leadership = leadership;
         this.formatOf = formatOf;
-        this.ofSilent = ofSilent;
         this.gate = gate;
-        this.oldest = formats.oldest();
         this.own = formats.newest();
     }
 
     /** Polls the other members if this member is the leader and a newer format could be used. */
     public void check() {
-        if (own == oldest || gate.settled()) {
+        if (gate.settled()) {
             return;
         }
         int changes = gate.changes();
@@ -60,7 +54,7 @@ public final class MemberFormats {
         List<CompletableFuture<Integer>> answers = Stream.concat(voters.current().stream(), voters.previous().stream())
                 .distinct()
                 .filter(peer -> !peer.memberId().equals(voters.self()))
-                .map(peer -> formatOf.apply(peer).exceptionally(silent -> Math.max(oldest, ofSilent.applyAsInt(peer))))
+                .map(peer -> formatOf.apply(peer).exceptionally(silent -> LogFormat.WRITTEN_MIN))
                 .toList();
         CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenRun(() -> gate.everybodyReads(

@@ -15,7 +15,7 @@ import java.util.function.Function;
 /**
  * Starts the readmission of members that have lost their disks. The leader starts it for every new incarnation that it
  * finds at a member's address. A member that has its addresses in {@code cluster.peers} also asks for it, because it may
- * have returned at other addresses, and because a leader of release 0.4 does not look.
+ * have returned at other addresses.
  *
  * <p>Thread: {@link #check} on one thread, about every half second; the rest on any.
  */

@@ -169,8 +169,7 @@ public record QueueMetrics(LiveState state, LogTimeBound logTime, IntSupplier al
                 "ratiskv_queue_unrouted_age_seconds",
                 List.of("topic"),
                 QueueMetrics::unroutedAges,
-                "Time since the topic last discarded a message. Absent for a topic that has a definition and, below"
-                        + " log format 7, for one that has a binding.");
+                "Time since the topic last discarded a message. Absent for a topic that has a definition.");
     }
 
     private int omitted() {
@@ -189,7 +188,7 @@ public record QueueMetrics(LiveState state, LogTimeBound logTime, IntSupplier al
                     nowMillis,
                     current.queues().largest(NAMED_MAX, nowMillis),
                     current.queues().dropped(),
-                    current.queues().discards(current.format()),
+                    current.queues().discards(),
                     current.limitUsage(allowed.getAsInt())));
         } catch (NotAppendedException | StoreClosedException installing) {
             return Optional.empty();

@@ -140,16 +140,6 @@ public final class MvccStore {
     }
 
     /**
-     * Starts a trial run of one command's reads, which must never be written. Thread: any. It runs concurrently with
-     * the writer and may see parts of several revisions, so it is only good for measuring.
-     */
-    public WriteTxn beginProbe() {
-        WriteTxn probe = begin(HistoryLayout.WITH_CHANGES, ReadBound.PROBED);
-        probe.beginCommand();
-        return probe;
-    }
-
-    /**
      * Writes what an entry has changed: reads see it from now on. It may wait in memory for others to be written with.
      *
      * @param txn finished; its batch must not be used again

@@ -5,7 +5,5 @@ public enum ReadBound {
     /** Below log format 5: reads are bounded in keys only. */
     NONE,
     /** From log format 5 on: a command that reads more is rejected. */
-    ENFORCED,
-    /** Reads as under {@link #NONE}, but stops at the bound. For a trial run whose changes are never written. */
-    PROBED
+    ENFORCED
 }

@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks the reads of an optimistic commit for conflicts. Deleted keys are detected as well as created ones, because
  * their tombstones and changes remain while the read revision is readable. It is used below log format 5, and its
- * outcomes must not change; see {@link BoundedReadValidation}. The bytes that it charges are limited only under
- * {@link ReadBound#PROBED}.
+ * outcomes must not change; see {@link BoundedReadValidation}.
  *
  * <p>A range is scanned key by key. If it contains many keys and was read recently, it is compared with the keys
  * changed since instead, taken from {@link RecentChanges} as far back as they reach and otherwise from history.
@@ -72,7 +71,6 @@ final class ReadValidation {
         for (KeyInterval read : reads) {
             byte[] key;
             if (read.isSingle()) {
-                budget.read(KeyVersion.readBytes(overlay.pendingKey(read.from()).current()));
                 key = modRevision(read.from()) > readRevision ? read.from() : null;
             } else if (fewChanges || (inMemory && isSorted(changedKeys))) {
                 key = changedSince(readRevision).smallestIn(read);
@@ -138,7 +136,6 @@ final class ReadValidation {
             for (boolean valid = changes.seekToFirst(); valid; valid = changes.next()) {
                 budget.visit();
                 change.read(changes);
-                budget.read(change.readBytes());
                 keys.add(change.key());
             }
         }

@@ -40,7 +40,7 @@ final class WorkBudget {
     void read(long size) {
         readBytes += size;
         if (readBytes > readBytesMax) {
-            throw new RangeTooLargeException(RangeTooLargeException.BYTES_READ, readBytesMax);
+            throw new RangeTooLargeException("bytes of keys and values read", readBytesMax);
         }
     }
 

@@ -404,7 +404,7 @@ public final class WriteTxn {
         // Tombstones do not count: members free them at different times, and must agree on what is too much.
         movedBytes += previous == null || previous.isTombstone() ? 0 : previous.row().length;
         changedBytes += CHANGE_BYTES + pending.key().length + (previous == null ? 0 : previous.row().length);
-        if (changedBytes > CHANGED_BYTES_RESERVED && readBound != ReadBound.PROBED) {
+        if (changedBytes > CHANGED_BYTES_RESERVED) {
             mvcc.leaveRoomForEntry(COPIES * (changedBytes - CHANGED_BYTES_RESERVED));
         }
         if (touched.size() > EVENTS_MAX) {

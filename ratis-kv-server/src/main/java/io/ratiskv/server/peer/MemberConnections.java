@@ -189,7 +189,7 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
                 .thenApply(answer -> status(peer, answer));
     }
 
-    /** Asks a member for its part in the continuous comparison. An older release responds with its state hash. */
+    /** Asks a member for its part in the continuous comparison. */
     public CompletableFuture<HashResponse> compare(Peer peer, ComparisonRequest request) {
         return ask(peer, Request.newBuilder().setHash(HashRequest.newBuilder().setComparison(request)))
                 .thenApply(answer -> {

@@ -10,9 +10,10 @@ import java.util.Optional;
 import java.util.function.IntSupplier;
 
 /**
- * Restricts proposals to commands in log formats that every member can read, because a member must stop at an entry
- * that it does not understand. A format that has been applied once may always be proposed: any member that cannot read
- * it has already stopped.
+ * Chooses the log format of proposals. It is at least {@link LogFormat#WRITTEN_MIN}, whatever the members report. A later
+ * format is used only if it is wanted and every member reads it, because a member must stop at an entry that it does not
+ * understand. A format that has been applied once may always be proposed: any member that cannot read it has already
+ * stopped.
  *
  * <p>Thread: any; never blocks.
  */
@@ -22,7 +23,7 @@ public final class FormatGate {
     private final LogFormats formats;
     private final IntSupplier applied;
     private final IntSupplier wanted;
-    private volatile int everybodyReads;
+    private volatile int everybodyReads = LogFormat.WRITTEN_MIN;
     /** Whether the members have reported the format; otherwise it is an assumption. */
     private volatile boolean asked;
     // The number of membership changes in progress. Guarded by this object's lock.
@@ -31,14 +32,12 @@ public final class FormatGate {
 
     /**
      * @param applied the newest format in this member's state
-     * @param wanted the format for entries that need no particular one, provided that it may be proposed; older builds
-     *     cannot read the resulting state
+     * @param wanted the format to use once every member reads it; older builds cannot read the resulting state
      */
     public FormatGate(LogFormats formats, IntSupplier applied, IntSupplier wanted) {
         this.formats = formats;
         this.applied = applied;
         this.wanted = wanted;
-        this.everybodyReads = formats.oldest();
     }
 
     /**
@@ -64,8 +63,8 @@ public final class FormatGate {
     }
 
     /**
-     * Records the newest format that all members of the configuration are known to read. It is the oldest format while
-     * any member has not responded.
+     * Records the newest format that all members of the configuration are known to read. It is {@link
+     * LogFormat#WRITTEN_MIN} while any member has not responded.
      *
      * @param changes the value of {@link #changes} when the members were polled
      */
@@ -77,47 +76,41 @@ public final class FormatGate {
 
     /** Records that this member is not the leader and does not poll the others. */
     public synchronized void nobodyIsAsked() {
-        everybodyReads = formats.oldest();
+        everybodyReads = LogFormat.WRITTEN_MIN;
         asked = false;
     }
 
     /** Newest format that may be proposed now. */
     public int newest() {
-        return Math.max(formats.oldest(), Math.min(formats.newest(), Math.max(everybodyReads, applied.getAsInt())));
-    }
-
-    /** The format whose rules apply to the next entry, at least. */
-    public int inUse() {
-        return Math.max(applied.getAsInt(), least());
+        return Math.clamp(Math.max(everybodyReads, applied.getAsInt()), LogFormat.WRITTEN_MIN, formats.newest());
     }
 
     /** Whether no further response from a member can change the result. */
     public boolean settled() {
-        return applied.getAsInt() >= formats.newest();
+        return Math.max(LogFormat.WRITTEN_MIN, applied.getAsInt()) >= formats.newest();
     }
 
-    /** Why this command is not proposed now, if so. */
+    /** Refuses a command of a format that is not in use: one request must not end the possibility of a rollback. */
     public Optional<Refusal> refusal(Command command) {
-        int needed = formats.neededBy().applyAsInt(command);
-        int newest = newest();
-        // In an older format, a new cluster would assign the same lease ids as every other.
-        int preferred = command.hasLeaseGrant() && wanted.getAsInt() >= LogFormat.FRESH_NUMBERS
-                ? Math.max(needed, LogFormat.FRESH_NUMBERS)
-                : needed;
-        if (preferred > newest && preferred <= formats.newest() && !asked) {
+        int needed = neededBy(command);
+        if (needed <= LogFormat.WRITTEN_MIN) {
+            return Optional.empty();
+        }
+        int used = Math.max(applied.getAsInt(), least());
+        if (needed <= used) {
+            return Optional.empty();
+        }
+        if (!asked && needed <= wanted.getAsInt()) {
             return Optional.of(Refusal.of(
-                            ErrorCode.UNAVAILABLE,
-                            "the members are being asked whether they read log format " + preferred)
+                            ErrorCode.UNAVAILABLE, "the members are being asked whether they read log format " + needed)
                     .retryAfter(ASKED_AGAIN));
         }
-        return needed <= newest
-                ? Optional.empty()
-                : Optional.of(Refusal.of(
-                                ErrorCode.UNSUPPORTED_COMMAND,
-                                "this command is new in log format " + needed
-                                        + ", and not every member is known to read more than " + newest
-                                        + ": upgrade the others first, and see that all of them run ('kvctl doctor')")
-                        .limit(newest, needed));
+        return Optional.of(Refusal.of(
+                        ErrorCode.UNSUPPORTED_COMMAND,
+                        "the write was not applied: it needs log format " + needed + ", and the cluster uses format "
+                                + used + ". Upgrade all members, set raft.log-format=" + needed
+                                + " on each, and see that all of them run ('kvctl doctor')")
+                .limit(used, needed));
     }
 
     /** The format that this command needs. */
@@ -132,6 +125,6 @@ public final class FormatGate {
 
     /** The format of an entry that needs nothing. */
     int least() {
-        return Math.max(formats.oldest(), Math.min(newest(), wanted.getAsInt()));
+        return Math.clamp(wanted.getAsInt(), LogFormat.WRITTEN_MIN, newest());
     }
 }

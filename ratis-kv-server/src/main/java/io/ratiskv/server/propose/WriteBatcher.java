@@ -3,7 +3,6 @@ package io.ratiskv.server.propose;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandBatch;
-import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.consensus.Admission;
 import io.ratiskv.server.consensus.LogClock;
 import io.ratiskv.server.consensus.LogStatus;
@@ -353,10 +352,10 @@ public final class WriteBatcher implements AutoCloseable {
             entry.addCommands(w.command);
             format = Math.max(format, gate.neededBy(w.command));
         }
-        if (format >= LogFormat.HISTORY_IDS) {
-            entry.setHistoryId(facts.historyId().get());
-        }
-        return entry.setFormat(format).setWriterReads(gate.known()).build();
+        return entry.setFormat(format)
+                .setWriterReads(gate.known())
+                .setHistoryId(facts.historyId().get())
+                .build();
     }
 
     private void settle(InFlightWindow.Flight flight, @Nullable List<byte[]> answers, @Nullable Throwable failure) {

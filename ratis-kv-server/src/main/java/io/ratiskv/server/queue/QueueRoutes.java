@@ -3,7 +3,6 @@ package io.ratiskv.server.queue;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,14 +51,6 @@ public final class QueueRoutes {
 
     private synchronized TopicBindings bindingsOf(String topic) {
         return topics.getOrDefault(topic, TopicBindings.NONE);
-    }
-
-    /** Why the queue accepts no messages, if its dead letters have reached their bound. */
-    public synchronized Optional<String> closedByDeadLetters(String queue) {
-        return Optional.ofNullable(queues.get(queue))
-                .map(fill -> DeadLetterBound.fullest(fill.settings(), queues::get, any -> true))
-                .filter(DeadLetterBound.Use::isFull)
-                .map(use -> use.refusalFor(queue));
     }
 
     synchronized void update(MessageQueue queue) {

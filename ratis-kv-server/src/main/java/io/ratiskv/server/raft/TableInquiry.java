@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks a follower which tables of a snapshot it already has; see {@link KeptTables}. A follower that cannot be asked,
- * for example because it runs release 0.2, is assumed to have none.
+ * Asks a follower which tables of a snapshot it already has; see {@link KeptTables}. A follower that cannot be asked
+ * is assumed to have none.
  *
  * <p>Thread: any. Each inquiry has its own thread and direct connection.
  */

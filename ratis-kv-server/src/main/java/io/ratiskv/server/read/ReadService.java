@@ -10,13 +10,11 @@ import io.ratiskv.protocol.RangeResponse;
 import io.ratiskv.protocol.ResolveRequest;
 import io.ratiskv.protocol.ResolveResponse;
 import io.ratiskv.protocol.platform.Futures;
-import io.ratiskv.server.command.Command;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.NotAppendedException;
 import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.runtime.Alarm;
 import io.ratiskv.server.runtime.Earliest;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -207,19 +205,6 @@ public final class ReadService {
         linearizable(deadlineNanos, awaiting.afterwards(revisions, least, deadlineNanos));
     }
 
-    /**
-     * Runs {@code admitted} unless the write would read too much while it is applied, and {@code refused} otherwise.
-     * Most writes are admitted immediately on the calling thread; the others are probed on the pool.
-     */
-    public void admitWrite(
-            ReadOwner owner, Command command, long deadlineNanos, Runnable admitted, Consumer<Refusal> refused) {
-        if (!state.needsProbe(command)) {
-            admitted.run();
-            return;
-        }
-        onPool(owner, () -> probe(command, deadlineNanos).ifPresentOrElse(refused, admitted), refused);
-    }
-
     /** Runs a task that may read from the disk on the pool, or {@code refused} if too many wait. */
     public void onPool(ReadOwner owner, Runnable task, Consumer<Refusal> refused) {
         execute(pool, owner, task, refused);
@@ -228,22 +213,6 @@ public final class ReadService {
     /** Returns an executor for such tasks, which throws {@link RejectedExecutionException} if too many wait. */
     public Executor pool(ReadOwner owner) {
         return pool.of(owner);
-    }
-
-    private Optional<Refusal> probe(Command command, long deadlineNanos) {
-        if (deadlineNanos - nanoTime.getAsLong() <= 0) {
-            return Optional.of(
-                    Refusal.of(ErrorCode.DEADLINE_EXCEEDED, "the deadline passed before the write was proposed"));
-        }
-        try {
-            state.probeReads(command);
-            return Optional.empty();
-        } catch (ReadRefusedException e) {
-            return Optional.of(e.refusal());
-        } catch (RuntimeException | Error e) {
-            LOG.error("probing the reads of a write failed", e);
-            return Optional.of(Refusal.of(ErrorCode.INTERNAL, "the request failed on this member: " + e));
-        }
     }
 
     private <T> void answer(Function<StateReader, T> question, ReadReply<T> reply, Consumer<T> respond) {

@@ -32,20 +32,6 @@ public interface StateReader {
         return 0;
     }
 
-    /** Whether a write needs {@link #probeReads} before it is proposed. May be asked on any thread. */
-    @SuppressWarnings("unused") // only a real store has reads to bound
-    default boolean needsProbe(Command command) {
-        return false;
-    }
-
-    /**
-     * Runs the reads of a write against the newest state.
-     *
-     * @throws ReadRefusedException {@code TOO_LARGE} if they would hold up other writes
-     */
-    @SuppressWarnings("unused") // only a real store has reads to bound
-    default void probeReads(Command command) {}
-
     /** Looks up the outcome of a write in the newest state. */
     ResolveResponse resolve(long sessionId, long sequence);
 

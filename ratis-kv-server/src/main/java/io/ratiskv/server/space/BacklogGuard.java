@@ -4,7 +4,6 @@ import io.ratiskv.protocol.Operation;
 import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.protocol.TxnRequest;
 import io.ratiskv.server.command.Command;
-import io.ratiskv.server.space.QueueFacts.DeadLetterRoute;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -20,29 +19,17 @@ final class BacklogGuard {
         this.queues = queues;
     }
 
-    /** Why a queue that the command sends to accepts no messages, if its dead letters have reached their bound. */
-    Optional<String> closedByDeadLetters(Command command) {
-        return sends(command)
-                .flatMap(send -> targets(send).stream())
-                .distinct()
-                .flatMap(queue -> queues.closedByDeadLetters(queue).stream())
-                .findFirst();
-    }
-
     /**
      * A queue that the command sends to and that holds more than so many messages together with its dead letters.
      * Counts only queues that grow without their senders noticing: those that get copies from a topic, or have dead
      * letters.
-     *
-     * @param anyQueue whether all other queues count too
      */
-    Optional<String> largerThan(int messages, Command command, boolean anyQueue) {
+    Optional<String> largerThan(int messages, Command command) {
         return sends(command)
                 .flatMap(send -> targets(send).stream().filter(queue -> {
-                    DeadLetterRoute route = queues.deadLetterRoute(queue);
-                    long letters = route == null ? 0 : queues.messagesOf(route.queue());
-                    return (anyQueue || letters > 0 || !send.getTopic().isEmpty())
-                            && queues.messagesOf(queue) + letters > messages;
+                    String deadLetterQueue = queues.deadLetterQueueOf(queue);
+                    long letters = deadLetterQueue == null ? 0 : queues.messagesOf(deadLetterQueue);
+                    return (letters > 0 || !send.getTopic().isEmpty()) && queues.messagesOf(queue) + letters > messages;
                 }))
                 .findFirst();
     }

@@ -2,16 +2,12 @@ package io.ratiskv.server.space;
 
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Operation;
-import io.ratiskv.protocol.QueueRequest;
-import io.ratiskv.protocol.QueueSpec;
 import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.protocol.SettleRequest;
 import io.ratiskv.protocol.TxnRequest;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.access.Reserve;
 import io.ratiskv.server.command.Command;
-import io.ratiskv.server.command.IdempotentCommands;
-import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.consensus.Admission;
 import io.ratiskv.server.consensus.Refusal;
 import java.time.Duration;
@@ -36,37 +32,19 @@ public final class MessageAdmission {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
-    private final Bounds own;
+    private final int own;
     private final QueueFacts queues;
     private final BacklogGuard backlogs;
 
     // Guarded by this: what proposed commands add.
-    private final DeadLetterCycles cycles;
     private final Map<String, Integer> bindsInFlight = new HashMap<>();
     private final Map<Long, Long> reservedByUser = new HashMap<>();
     private Growth reserved = Growth.NONE;
 
     /** As members reported them last. */
-    private final Map<String, Bounds> maxima = new ConcurrentHashMap<>();
+    private final Map<String, Integer> maxima = new ConcurrentHashMap<>();
 
-    private volatile Bounds least;
-
-    /**
-     * The messages that a member can hold; 0 if it does not support the format.
-     *
-     * @param inMemory below log format 5
-     * @param onDisk from log format 5 on
-     */
-    public record Bounds(int inMemory, int onDisk) {
-        private Bounds min(Bounds other) {
-            return new Bounds(
-                    Math.min(inMemory, other.inMemory), other.onDisk == 0 ? onDisk : Math.min(onDisk, other.onDisk));
-        }
-
-        private int limit(boolean isOnDisk) {
-            return isOnDisk ? onDisk : inMemory;
-        }
-    }
+    private volatile int least;
 
     /** The most that a command can add. Messages are negative if it settles more than it sends. */
     private record Growth(long messages, long ids) {
@@ -85,35 +63,33 @@ public final class MessageAdmission {
         }
     }
 
-    public MessageAdmission(Bounds own, QueueFacts queues) {
+    /** @param own the messages that this member can hold */
+    public MessageAdmission(int own, QueueFacts queues) {
         this.own = own;
         this.queues = queues;
         this.backlogs = new BacklogGuard(queues);
-        this.cycles = new DeadLetterCycles(queues);
         this.least = own;
     }
 
-    /** What a member can hold; 0 from one that does not know queues. */
-    public void received(String memberId, Bounds bounds) {
-        if (bounds.inMemory() > 0) {
-            maxima.put(memberId, bounds);
-        }
+    /** Records how many messages a member can hold. */
+    public void received(String memberId, int messagesMax) {
+        maxima.put(memberId, messagesMax);
     }
 
     /** Forgets all but these members. Called several times a second. */
     public void look(Collection<String> voters) {
         maxima.keySet().retainAll(voters);
-        least = maxima.values().stream().reduce(own, Bounds::min);
+        least = maxima.values().stream().reduce(own, Math::min);
     }
 
     /** What this member can hold. */
-    public Bounds own() {
+    public int own() {
         return own;
     }
 
     /** The maximum number of messages in all queues together. */
     public int max() {
-        return least.limit(queues.keepsBacklogOnDisk());
+        return least;
     }
 
     /** Why no more messages are taken, if so. */
@@ -126,37 +102,33 @@ public final class MessageAdmission {
     /**
      * Reserves what the command can add, or refuses it. A command that adds no more messages than it settles needs no
      * room for messages: otherwise services that forward messages from queue to queue could never free any.
-     *
-     * @param format the log format in which the command will be applied
      */
-    public Admission admit(Command command, int format) {
-        boolean bounded = format >= LogFormat.BOUNDED_APPLY;
-        int needed = LogFormat.neededBy(command);
-        if (needed >= LogFormat.BOUNDED_APPLY && needed > format) {
-            return new Admission.Refused(needsNewerFormat(command, needed, format));
-        }
+    public Admission admit(Command command) {
         return switch (command.getBodyCase()) {
-            case TXN, COMMIT -> admitSends(command, bounded);
-            case QUEUE -> admitChange(command.getQueue(), bounded);
+            case TXN, COMMIT -> admitSends(command);
+            case QUEUE ->
+                command.getQueue().hasBind()
+                        ? admitBinding(command.getQueue().getBind().getTopic())
+                        : Admission.Granted.FREE;
             default -> Admission.Granted.FREE;
         };
     }
 
-    private synchronized Admission admitSends(Command command, boolean bounded) {
+    private synchronized Admission admitSends(Command command) {
         // A settlement frees nothing for other commands until it is applied: it may be refused.
-        Growth growth = growth(command.getTxn(), bounded)
-                .plus(growth(command.getCommit().getWritesList(), bounded))
+        Growth growth = growth(command.getTxn())
+                .plus(growth(command.getCommit().getWritesList()))
                 .max(Growth.NONE);
         if (growth.equals(Growth.NONE)) {
             return Admission.Granted.FREE;
         }
-        int limit = least.limit(bounded);
+        int limit = least;
         long messages = queues.messages() + reserved.messages();
         if (growth.messages() > 0 && messages + growth.messages() > limit) {
             return new Admission.Refused(tooManyMessages(messages, growth.messages(), limit));
         }
         Optional<Refusal> backlog = growth.messages() > 0
-                ? backlogRefusal(command, bounded, growth.messages(), messages + growth.messages(), limit)
+                ? backlogRefusal(command, growth.messages(), messages + growth.messages(), limit)
                 : Optional.empty();
         if (backlog.isPresent()) {
             return new Admission.Refused(backlog.get());
@@ -187,22 +159,19 @@ public final class MessageAdmission {
      *
      * @param messages of all queues, if the command is applied
      */
-    private Optional<Refusal> backlogRefusal(Command command, boolean bounded, long added, long messages, int limit) {
-        // Below log format 5 the state machine does not bound dead letters, so the leader does.
-        Optional<String> reason = bounded ? Optional.empty() : backlogs.closedByDeadLetters(command);
-        if (reason.isEmpty() && Reserve.isReached(limit, messages)) {
-            long user = command.getUser();
-            boolean isSubject = queues.isSubjectToReserve(user);
-            // Below log format 5 messages have no sender, so a user's queue stands in for the user.
-            reason = backlogs.largerThan(limit / 2, command, isSubject && !bounded)
-                    .map(queue -> "queue " + queue + " and its dead letters hold more than half of the " + limit
-                            + " messages that " + SETTING + " allows, and the last tenth is reserved for other queues:"
-                            + " consume or purge them");
-            long own = queues.messagesSentBy(user) + reservedByUser.getOrDefault(user, 0L) + added;
-            if (reason.isEmpty() && isSubject && Reserve.excludes(limit, own)) {
-                reason = Optional.of(Reserve.reason(limit, "messages that " + SETTING + " allows")
-                        + ": consume or purge the messages that it has sent");
-            }
+    private Optional<Refusal> backlogRefusal(Command command, long added, long messages, int limit) {
+        if (!Reserve.isReached(limit, messages)) {
+            return Optional.empty();
+        }
+        Optional<String> reason = backlogs.largerThan(limit / 2, command)
+                .map(queue -> "queue " + queue + " and its dead letters hold more than half of the " + limit
+                        + " messages that " + SETTING + " allows, and the last tenth is reserved for other queues:"
+                        + " consume or purge them");
+        long user = command.getUser();
+        long sent = queues.messagesSentBy(user) + reservedByUser.getOrDefault(user, 0L) + added;
+        if (reason.isEmpty() && queues.isSubjectToReserve(user) && Reserve.excludes(limit, sent)) {
+            reason = Optional.of(Reserve.reason(limit, "messages that " + SETTING + " allows")
+                    + ": consume or purge the messages that it has sent");
         }
         return reason.map(text -> Refusal.of(ErrorCode.OUT_OF_SPACE, text)
                 .field(SETTING)
@@ -210,22 +179,9 @@ public final class MessageAdmission {
                 .retryAfter(RETRY_AFTER));
     }
 
-    private synchronized Admission admitChange(QueueRequest request, boolean bounded) {
-        if (request.hasBind()) {
-            String topic = request.getBind().getTopic();
-            bindsInFlight.merge(topic, 1, Integer::sum);
-            return granted(() -> bindsInFlight.computeIfPresent(topic, (same, binds) -> binds == 1 ? null : binds - 1));
-        }
-        if (!request.hasDefine() || bounded) {
-            return Admission.Granted.FREE;
-        }
-        QueueSpec spec = request.getDefine();
-        List<String> cycle = cycles.createdBy(spec);
-        if (!cycle.isEmpty()) {
-            return new Admission.Refused(unsafeCycle(cycle));
-        }
-        cycles.proposed(spec);
-        return granted(() -> cycles.settled(spec));
+    private synchronized Admission admitBinding(String topic) {
+        bindsInFlight.merge(topic, 1, Integer::sum);
+        return granted(() -> bindsInFlight.computeIfPresent(topic, (same, binds) -> binds == 1 ? null : binds - 1));
     }
 
     private Admission granted(Runnable release) {
@@ -236,33 +192,30 @@ public final class MessageAdmission {
         });
     }
 
-    private Growth growth(TxnRequest txn, boolean bounded) {
-        return growth(txn.getSuccessList(), bounded).max(growth(txn.getFailureList(), bounded));
+    private Growth growth(TxnRequest txn) {
+        return growth(txn.getSuccessList()).max(growth(txn.getFailureList()));
     }
 
-    private Growth growth(List<Operation> operations, boolean bounded) {
+    private Growth growth(List<Operation> operations) {
         Growth sum = Growth.NONE;
         for (Operation operation : operations) {
             sum = sum.plus(
                     switch (operation.getOperationCase()) {
-                        case SEND -> growth(operation.getSend(), bounded);
+                        case SEND -> growth(operation.getSend());
                         case SETTLE ->
                             operation.getSettle().getKind() == SettleRequest.Kind.DONE
                                     ? new Growth(-1, 0)
                                     : Growth.NONE;
-                        case TXN -> growth(operation.getTxn(), bounded);
+                        case TXN -> growth(operation.getTxn());
                         case PUT, ADD, DELETE_RANGE, RANGE, OPERATION_NOT_SET -> Growth.NONE;
                     });
         }
         return sum;
     }
 
-    private Growth growth(SendRequest send, boolean bounded) {
+    private Growth growth(SendRequest send) {
         long copies = (long) backlogs.targets(send).size() + bindsInFlight.getOrDefault(send.getTopic(), 0);
-        if (send.getMessageId().isEmpty()) {
-            return new Growth(copies, 0);
-        }
-        return new Growth(copies, copies * (bounded ? 1 : queues.weightOfId(send.getMessageId())));
+        return new Growth(copies, send.getMessageId().isEmpty() ? 0 : copies);
     }
 
     private static Refusal tooManyMessages(long held, long added, int limit) {
@@ -280,64 +233,5 @@ public final class MessageAdmission {
                 .field(SETTING)
                 .limit(limit, held + added)
                 .retryAfter(RETRY_AFTER);
-    }
-
-    private static Refusal needsNewerFormat(Command command, int needed, int format) {
-        QueueRequest request = command.getQueue();
-        String what;
-        if (needed == LogFormat.ADD_AND_EXPIRY && (command.hasPut() || command.hasTxn() || command.hasCommit())) {
-            what = "a required binding, an add or a key's time to live";
-        } else if (needed == LogFormat.WINDOWED_ADDS && (command.hasTxn() || command.hasCommit())) {
-            what = "an add with a window";
-        } else if (needed == LogFormat.LEASED_QUEUES && command.hasQueue()) {
-            what = request.hasDefine() ? "a queue with a lease" : "deleting a queue with its dead-letter queue";
-        } else if (request.hasDefineTopic()) {
-            what = "a topic definition";
-        } else if (command.getAccess().hasSetPassword() || command.getAccess().hasDiscardRetainedPassword()) {
-            what = "a retained password";
-        } else if (command.hasAccess() && needed == LogFormat.REPLACED_CREDENTIALS) {
-            what = "revoking or reinstating all certificates of a user";
-        } else if (IdempotentCommands.hasKeyOutsideTransaction(command)) {
-            what = "an idempotency key for this kind of write";
-        } else if (command.getAccess().hasSetQuota()) {
-            what = "a quota";
-        } else if (command.hasAccess() && needed == LogFormat.TOKEN_SUBJECTS) {
-            what = "a token subject";
-        } else if (command.hasAccess()) {
-            what = "a token";
-        } else if (command.hasLeaseGrant()) {
-            what = "a detached lease";
-        } else if (command.getTxn().getEtcdCompares()) {
-            what = "a transaction with etcd's comparisons";
-        } else if (!command.getTxn().getIdempotencyKey().isEmpty()) {
-            what = "an idempotency key";
-        } else if (request.hasReceive()) {
-            what = "receiving without a consumer";
-        } else if (!command.hasQueue()) {
-            what = "a routing key";
-        } else if (!request.hasDefine()) {
-            what = "a binding with a pattern";
-        } else {
-            what = request.getIfAbsent() ? "a conditional definition" : "a queue's backoff or time to live";
-        }
-        return Refusal.of(
-                        ErrorCode.UNSUPPORTED_COMMAND,
-                        "the write was not applied: " + what + " needs log format " + needed
-                                + ", and the cluster uses format " + format + ". Set raft.log-format="
-                                + needed + " on every member")
-                .limit(format, needed);
-    }
-
-    private static Refusal unsafeCycle(List<String> cycle) {
-        return Refusal.of(
-                        ErrorCode.INVALID_ARGUMENT,
-                        "the queue was not defined: its dead letters would return to it after passing "
-                                + (cycle.size() - 1)
-                                + " other queue(s), beginning with " + cycle.get(1)
-                                + ", and a queue in that cycle holds groups. This needs log format "
-                                + LogFormat.BOUNDED_APPLY
-                                + ": name another dead-letter queue, or set raft.log-format=" + LogFormat.BOUNDED_APPLY
-                                + " on every member")
-                .field("queue.define.dead_letter_queue");
     }
 }

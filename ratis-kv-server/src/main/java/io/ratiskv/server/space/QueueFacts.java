@@ -2,7 +2,6 @@ package io.ratiskv.server.space;
 
 import io.ratiskv.protocol.TopicBinding;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
@@ -10,15 +9,6 @@ import org.jspecify.annotations.Nullable;
  * The facts about the applied queues that admission needs. Thread: any; no method waits for an entry.
  */
 public interface QueueFacts {
-    /**
-     * @param queue where dead messages go; empty if they are deleted
-     * @param holdsGroup whether a dead letter holds its group
-     */
-    record DeadLetterRoute(String queue, boolean holdsGroup) {}
-
-    /** Whether the state has log format 5 or later. */
-    boolean keepsBacklogOnDisk();
-
     /** Messages of all queues. */
     int messages();
 
@@ -28,14 +18,11 @@ public interface QueueFacts {
     /** Whether the reserve for other users applies to this user. */
     boolean isSubjectToReserve(long user);
 
-    /** Queued messages that this user has sent since the cluster uses log format 5. */
+    /** Queued messages that this user has sent. */
     long messagesSentBy(long user);
 
-    /** Remembered message ids; those that are kept as text count by {@link #weightOfId}. */
+    /** Remembered message ids; those that are kept as text count by their length. */
     int knownIds();
-
-    /** How many ids this one counts as if it is kept as text. */
-    int weightOfId(String messageId);
 
     /** The queues that get a copy of a message with this routing key. */
     List<String> queuesOf(String topic, String routingKey);
@@ -49,10 +36,7 @@ public interface QueueFacts {
      */
     OptionalInt bytesFreedBy(long token);
 
-    /** Why the queue accepts no messages, if its dead letters have reached their bound. */
-    Optional<String> closedByDeadLetters(String queue);
-
-    /** Null if there is no such queue. */
+    /** Where dead messages go: empty if they are deleted, and null if there is no such queue. */
     @Nullable
-    DeadLetterRoute deadLetterRoute(String queue);
+    String deadLetterQueueOf(String queue);
 }

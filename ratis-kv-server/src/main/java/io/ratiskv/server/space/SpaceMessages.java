@@ -24,15 +24,13 @@ public final class SpaceMessages {
     }
 
     public static SpaceReport report(Space space) {
-        SpaceReport report = new SpaceReport(
+        return new SpaceReport(
                 level(space.getQuotaLevel()),
                 level(space.getDiskLevel()),
                 new SpaceLimits(space.getQuotaBytes(), space.getMinFreeBytes(), space.getCriticalFreeBytes()),
                 new SpaceMeasurement(space.getUsedBytes(), 0, 0, space.getFreeDiskBytes(), space.getTotalDiskBytes()),
-                space.getMovableBytes() < 0 ? SpaceReport.ANY : space.getMovableBytes());
-        return space.hasCompactRevisionNeeded()
-                ? report.withCompactRevisionNeeded(space.getCompactRevisionNeeded())
-                : report;
+                space.getMovableBytes() < 0 ? SpaceReport.ANY : space.getMovableBytes(),
+                space.getCompactRevisionNeeded());
     }
 
     private static Space.Level level(SpaceLevel level) {

@@ -25,7 +25,7 @@ public final class SpacePolicy {
                 limits.ofQuota(now.usedBytes() + limits.quotaSlackBytes()));
         diskLevel = next(
                 diskLevel, limits.ofDisk(now.freeBytes()), limits.ofDisk(now.freeBytes() - limits.diskSlackBytes()));
-        return new SpaceReport(quotaLevel, diskLevel, limits, now, movable(now));
+        return new SpaceReport(quotaLevel, diskLevel, limits, now, movable(now), 0);
     }
 
     /** @param strict the level if there were a little less space: never below {@code plain} */

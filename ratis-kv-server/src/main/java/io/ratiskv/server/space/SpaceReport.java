@@ -19,22 +19,6 @@ public record SpaceReport(
     static final long ONE_STEP = 1;
     static final long NOTHING = 0;
 
-    /** Of a member that does not state how much history must go: all of it while space is short. */
-    public SpaceReport(
-            SpaceLevel quotaLevel,
-            SpaceLevel diskLevel,
-            SpaceLimits limits,
-            SpaceMeasurement figures,
-            long movableBytes) {
-        this(
-                quotaLevel,
-                diskLevel,
-                limits,
-                figures,
-                movableBytes,
-                quotaLevel.or(diskLevel) == SpaceLevel.ROOMY ? 0 : Long.MAX_VALUE);
-    }
-
     public SpaceReport withCompactRevisionNeeded(long revision) {
         return new SpaceReport(quotaLevel, diskLevel, limits, figures, movableBytes, revision);
     }

@@ -88,8 +88,8 @@ record SpaceUse(Growth growth, long writtenBytes, List<KeyInterval> superseded) 
             return request.hasBind() && !queues.isBound(request.getBind());
         }
         String letters = request.getIfAbsent() ? "" : request.getDefine().getDeadLetterQueue();
-        return queues.deadLetterRoute(request.getDefine().getName()) == null
-                || (!letters.isEmpty() && queues.deadLetterRoute(letters) == null);
+        return queues.deadLetterQueueOf(request.getDefine().getName()) == null
+                || (!letters.isEmpty() && queues.deadLetterQueueOf(letters) == null);
     }
 
     private static SpaceUse of(TxnRequest txn, QueueFacts queues) {

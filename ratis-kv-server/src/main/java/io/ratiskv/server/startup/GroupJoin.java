@@ -145,14 +145,6 @@ public final class GroupJoin {
         return directory.group().stream().map(m -> MemberId.parse(m.id())).toList();
     }
 
-    /**
-     * Returns the newest log format that another member reported while this process formed the group, or 0 if it
-     * reported none.
-     */
-    public int logFormatOf(String name) {
-        return formation.logFormatOf(name);
-    }
-
     /** Returns the initial members for Raft; empty if this member joins a group or knows it from its log. */
     public List<MemberAddresses> group() {
         // A disk that predates incarnations has no member list. It used the configured members, identified by name.

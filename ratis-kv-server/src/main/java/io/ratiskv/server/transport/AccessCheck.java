@@ -29,12 +29,6 @@ public interface AccessCheck {
     @Nullable
     Refusal rateRefusal(Caller caller, Request request);
 
-    /** The log format of the applied state; 0 while a snapshot is being installed. Never waits. */
-    int logFormat();
-
-    /** The newest applied revision; 0 while a snapshot is being installed. Never waits. */
-    long revision();
-
     /** Returns the members that do not use TLS with this one, and would be cut off if TLS were required. */
     List<String> membersWithoutTls();
 

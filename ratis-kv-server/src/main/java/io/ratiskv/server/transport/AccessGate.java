@@ -15,14 +15,12 @@ import io.ratiskv.protocol.WatchRequest;
 import io.ratiskv.protocol.WouldBeDenied;
 import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.access.CommandNeeds;
-import io.ratiskv.server.access.FenceRules;
 import io.ratiskv.server.access.Needs;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.access.RequestNeeds;
 import io.ratiskv.server.access.StateFacts;
 import io.ratiskv.server.access.TokenTable;
 import io.ratiskv.server.command.Command;
-import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.read.ReadService;
@@ -265,33 +263,13 @@ final class AccessGate {
         return denied != null ? denied : notReady(command.getAccess(), now, reply);
     }
 
-    /** Substitutes for the rules that are checked at apply time from {@link LogFormat#OWNED_GRANTS} on. */
-    private @Nullable Error denialOfOlderFormat(Command command, Permissions now) {
-        boolean concerned = command.getFencesCount() > 0 || command.hasProtect() || command.hasAccess();
-        if (!concerned || access.logFormat() >= LogFormat.OWNED_GRANTS) {
-            return null;
-        }
-        if (command.getProtect().getRemove() && !now.mayUse(command.getUser(), Permissions.NOBODY)) {
-            return FenceRules.liftNeedsAdmin(command.getProtect());
-        }
-        if (now.replacesOwnPassword(command) && !now.administers(command.getUser())) {
-            return Error.newBuilder()
-                    .setCode(ErrorCode.PERMISSION_DENIED)
-                    .setField("admin")
-                    .setMessage("users can change their own password from log format " + LogFormat.OWNED_GRANTS
-                            + " on: ask an administrator to change it, or to raise raft.log-format")
-                    .build();
-        }
-        return FenceRules.unissuedToken(command, access.revision());
-    }
-
-    /** Adds what only the leader knows to a change of access: a random secret, the log format, and the time. */
+    /** Adds what only the leader knows to a change of access: a random secret, and the time. */
     private Command completed(Command command, Permissions now) {
         Command.Builder completed = command.toBuilder();
         if (now.loginSecret().isEmpty()) {
             completed.setLoginSecret(UserPasswords.newSecret());
         }
-        if (command.getAccess().hasRemoveUser() && access.logFormat() >= LogFormat.REPLACED_CREDENTIALS) {
+        if (command.getAccess().hasRemoveUser()) {
             completed.getAccessBuilder().setRecordRemoval(true);
         }
         if (command.getAccess().hasRevokeUserCertificates()) {
@@ -299,16 +277,6 @@ final class AccessGate {
             revocation.setIssuedUntilMs(Math.max(revocation.getIssuedUntilMs(), System.currentTimeMillis()));
         }
         return completed.build();
-    }
-
-    /**
-     * Whether {@link #admit} must wait for a read barrier. A client may have its token from a member that has applied
-     * more than this leader.
-     */
-    boolean needsFreshRevision(Command command) {
-        return command.getFencesCount() > 0
-                && access.logFormat() < LogFormat.OWNED_GRANTS
-                && FenceRules.unissuedToken(command, access.revision()) != null;
     }
 
     /**
@@ -328,13 +296,9 @@ final class AccessGate {
         }
         Error denied = denial(command, now, reply);
         if (denied == null) {
-            denied = denialOfOlderFormat(command, now);
-        }
-        if (denied == null) {
             return command.hasAccess() ? completed(command, now) : command;
         }
-        // Before access control is used, this cannot be a retry of a permitted write, and older builds may still read
-        // the log.
+        // Before access control is used, this cannot be a retry of a permitted write.
         if (!command.hasWriteId() || !now.areUsed()) {
             reply.refused(denied);
             return null;
@@ -354,8 +318,7 @@ final class AccessGate {
         return Command.newBuilder()
                 .setWriteId(command.getWriteId())
                 .setUser(command.getUser())
-                // An older member would copy the fields that it does not know into its state.
-                .setDenied(denied.toBuilder().clearReason().clearSubject())
+                .setDenied(denied)
                 .build();
     }
 }

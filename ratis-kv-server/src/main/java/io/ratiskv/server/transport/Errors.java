@@ -18,8 +18,8 @@ final class Errors {
     }
 
     /**
-     * Removes the retry delay from the refusal of a member that may be cut off. After a delay, clients up to release
-     * 0.5 ask the same member again; without one, they try the other members and then back off by themselves.
+     * Removes the retry delay from the refusal of a member that may be cut off. A client then tries the other
+     * members at once, and backs off by its own schedule.
      */
     static Refusal directingElsewhere(Refusal refusal) {
         boolean cutOff = refusal.code() == ErrorCode.NO_LEADER || refusal.code() == ErrorCode.STALE_READ;

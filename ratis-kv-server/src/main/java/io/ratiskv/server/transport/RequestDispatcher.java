@@ -301,29 +301,17 @@ final class RequestDispatcher implements Dispatcher {
             reply.refused(closed.get());
             return;
         }
-        if (access.needsFreshRevision(command)) {
-            Runnable admit = () -> answering(request, reply, () -> admit(command, request, reply));
-            services.reads().whenFresh(0, deadlineNanos(request, reply), admit, reply::refused);
-        } else {
-            admit(command, request, reply);
-        }
-    }
-
-    private void admit(Command command, Request request, PendingReply reply) {
         Command admitted = access.admit(command, request, reply);
         if (admitted != null) {
             long deadline = deadlineNanos(request, reply);
             Runnable submit = () -> services.writes().submit(admitted, deadline, reply);
-            Runnable start = () -> services.reads()
-                    .admitWrite(
-                            reply.owner(), admitted, deadline, () -> answering(request, reply, submit), reply::refused);
             if ((admitted.hasCommit() || admitted.hasTxn()) && request.getReservationId() != 0) {
-                reservations.whenDue(request, deadline, reply, () -> answering(request, reply, start));
+                reservations.whenDue(request, deadline, reply, () -> answering(request, reply, submit));
             } else {
                 if (admitted.hasCommit()) {
                     reply.whenEnded(response -> contention.answered(reply, response));
                 }
-                start.run();
+                submit.run();
             }
         }
     }

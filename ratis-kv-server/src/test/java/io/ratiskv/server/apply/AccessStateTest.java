@@ -16,7 +16,6 @@ import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandBatch;
-import io.ratiskv.server.command.LogFormat;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -375,13 +374,6 @@ class AccessStateTest {
             other.apply(1, 2, entry(access("add_user { name: 'ann' roles: 'a' }")));
             assertThat(other.stateHash()).isNotEqualTo(before);
         }
-    }
-
-    @Test
-    void a_command_without_user_needs_no_newer_log_format() {
-        assertThat(LogFormat.neededBy(put("a", "x"))).isEqualTo(LogFormat.OLDEST);
-        assertThat(LogFormat.neededBy(as(id("ann"), put("a", "x")))).isEqualTo(4);
-        assertThat(LogFormat.neededBy(access("begin: true"))).isEqualTo(4);
     }
 
     @Test

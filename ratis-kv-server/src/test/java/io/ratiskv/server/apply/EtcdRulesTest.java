@@ -17,7 +17,6 @@ import io.ratiskv.protocol.TxnRequest;
 import io.ratiskv.protocol.TxnResponse;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandValidator;
-import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.lease.LeaseTable;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -92,13 +91,6 @@ class EtcdRulesTest {
                 .addFailure(nested(TxnRequest.newBuilder().setEtcdCompares(true)));
 
         assertThat(apply(command(outer)).getError().getField()).isEqualTo("txn.etcd_compares");
-    }
-
-    @Test
-    void etcd_compares_and_detached_leases_need_the_gateway_log_format() {
-        assertThat(LogFormat.neededBy(command(TxnRequest.newBuilder().setEtcdCompares(true))))
-                .isEqualTo(LogFormat.GATEWAY);
-        assertThat(LogFormat.neededBy(detached(1_000))).isEqualTo(LogFormat.GATEWAY);
     }
 
     @Test

@@ -14,7 +14,6 @@ import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.TxnRequest;
 import io.ratiskv.server.command.Command;
-import io.ratiskv.server.command.LogFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +36,6 @@ class IdempotencyKeysTest extends QueueScenario {
         assertThat(answers(command)).containsExactly(both.get(0)).containsExactly(both.get(1));
         assertThat(ids("jobs")).containsExactly(1L);
         assertThat(state.revision()).isEqualTo(2);
-        assertThat(LogFormat.neededBy(txn("a", PUT))).isEqualTo(5);
     }
 
     private static Command keyed(String key, QueueRequest.Builder change) {
@@ -55,7 +53,6 @@ class IdempotencyKeysTest extends QueueScenario {
         assertThat(refusalOf(keyed("a", QueueRequest.newBuilder().setPurge("jobs"))))
                 .isEqualTo(ErrorCode.INVALID_ARGUMENT);
         assertThat(refusalOf(txn("a", PUT))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
-        assertThat(LogFormat.neededBy(delete)).isEqualTo(6);
     }
 
     @Test

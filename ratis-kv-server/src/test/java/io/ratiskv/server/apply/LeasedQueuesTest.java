@@ -21,7 +21,6 @@ import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.protocol.SettleRequest.Kind;
 import io.ratiskv.protocol.TopicBinding;
 import io.ratiskv.server.command.Command;
-import io.ratiskv.server.command.LogFormat;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -114,10 +113,6 @@ class LeasedQueuesTest extends QueueScenario {
                 .extracting(spec -> refusalOf(define(spec)))
                 .containsOnly(ErrorCode.INVALID_ARGUMENT);
         assertThat(refusalOf(define(spec("new").setLease(3)))).isEqualTo(ErrorCode.LEASE_NOT_FOUND);
-        assertThat(LogFormat.neededBy(change(QueueRequest.newBuilder()
-                        .setDefine(spec("new").setLease(2))
-                        .setIdempotencyKey("key"))))
-                .isEqualTo(8);
     }
 
     @Test

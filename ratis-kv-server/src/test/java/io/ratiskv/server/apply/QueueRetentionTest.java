@@ -107,15 +107,13 @@ class QueueRetentionTest extends QueueScenario {
     }
 
     @Test
-    void format_4_accepts_sends_to_a_queue_with_a_full_dead_letter_queue_and_reports_it_as_closed() {
+    void format_4_accepts_sends_to_a_queue_with_a_full_dead_letter_queue() {
         format = 4;
         run(unattended(), define(spec("jobs.dead").setMessagesMax(2)));
-        sendOneByOne(2);
-        assertThat(state.queues().routes().closedByDeadLetters("jobs")).isEmpty();
 
-        sendOneByOne(3);
+        sendOneByOne(5);
 
-        assertThat(state.queues().routes().closedByDeadLetters("jobs")).isPresent();
+        assertThat(state.queues().routes().messagesOf("jobs.dead")).isGreaterThan(2);
     }
 
     @Test

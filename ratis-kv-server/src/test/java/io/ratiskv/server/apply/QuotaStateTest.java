@@ -166,11 +166,6 @@ class QuotaStateTest {
     }
 
     @Test
-    void setting_a_quota_needs_log_format_5() {
-        assertThat(LogFormat.neededBy(command("access { " + BYTES_OF_A + " }"))).isEqualTo(5);
-    }
-
-    @Test
     void one_user_gets_nine_tenths_of_the_protected_ranges_and_others_get_the_rest() {
         assertThat(many(ANN, 901, i -> command("protect { key: 'a" + i + "' }")))
                 .extracting(answer -> answer.getError().getCode())

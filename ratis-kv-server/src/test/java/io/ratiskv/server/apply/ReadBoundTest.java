@@ -74,25 +74,20 @@ class ReadBoundTest {
     }
 
     @Test
-    void below_format_5_the_same_commands_are_applied_and_a_probe_finds_them() {
+    void below_format_5_the_same_commands_are_applied() {
         open(UNBOUNDED);
         write("k", TOO_MANY);
 
-        reads(TOO_MANY).forEach((name, command) -> {
-            assertThat(CommandReads.needsProbe(command, UNBOUNDED)).as(name).isTrue();
-            assertThat(CommandReads.needsProbe(command, BOUNDED)).as(name).isFalse();
-            assertThat(state.readsTooMuch(command)).as(name).isTrue();
-            assertThat(apply(command).hasTxn()).as(name).isTrue();
-        });
+        reads(TOO_MANY)
+                .forEach((name, command) ->
+                        assertThat(apply(command).hasTxn()).as(name).isTrue());
         Command commit = commit(state.revision(), singleReads(TOO_MANY));
-        assertThat(CommandReads.needsProbe(commit, UNBOUNDED)).isTrue();
-        assertThat(state.readsTooMuch(commit)).isTrue();
         assertThat(apply(commit).hasCommit()).isTrue();
     }
 
     @Test
-    void a_probe_admits_reads_of_a_large_range_that_stop_early() {
-        open(UNBOUNDED);
+    void reads_of_a_large_range_that_stop_early_are_applied() {
+        open(BOUNDED);
         write("k", TOO_MANY);
         Compare isEmpty = exists(0, TOO_MANY).setResult(Compare.Result.EQUAL).build();
 
@@ -101,10 +96,7 @@ class ReadBoundTest {
                 txn(TxnRequest.newBuilder().addCompare(isEmpty).addSuccess(count(0, TOO_MANY))),
                 commit(state.revision(), List.of(read(0, TOO_MANY))));
 
-        assertThat(harmless).noneMatch(state::readsTooMuch);
-        assertThat(reads(FITTING - 1).values()).noneMatch(state::readsTooMuch);
-        assertThat(CommandReads.needsProbe(txn(TxnRequest.newBuilder().addCompare(exists(0))), UNBOUNDED))
-                .isFalse();
+        assertThat(harmless).noneMatch(command -> apply(command).hasError());
     }
 
     @Test

@@ -19,7 +19,6 @@ import io.ratiskv.protocol.QueueRequest;
 import io.ratiskv.protocol.SettleRequest.Kind;
 import io.ratiskv.protocol.TakeRequest;
 import io.ratiskv.server.command.Command;
-import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.queue.SmallBudgets;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -97,7 +96,6 @@ class ReceiveTest extends QueueScenario {
         assertThat(answers(receive("jobs", 0, token)).get(0).getQueue().getMessages())
                 .isZero();
         assertThat(refusalOf(receive("jobs", 0, 1))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
-        assertThat(LogFormat.neededBy(receive("jobs", 0, token))).isEqualTo(5);
     }
 
     @Test

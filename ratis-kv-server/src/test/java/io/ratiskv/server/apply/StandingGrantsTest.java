@@ -292,7 +292,7 @@ class StandingGrantsTest {
 
         assertThat(response.getError().getTopic()).isEqualTo("news");
         assertThat(state.revision()).isEqualTo(revision);
-        assertThat(state.queues().discards(format)).isEmpty();
+        assertThat(state.queues().discards()).isEmpty();
         succeed("admin", "txn { success { send { topic: 'news' routing_key: 'order' } } }");
     }
 
@@ -302,14 +302,14 @@ class StandingGrantsTest {
         String send = "txn { success { send { topic: 'news' require_binding: true } } }";
         assertThat(refusal("admin", send)).isEqualTo(ErrorCode.QUEUE_NOT_FOUND);
         succeed("admin", SEND);
-        assertThat(state.queues().discards(format))
+        assertThat(state.queues().discards())
                 .map(QueueQueries.Discards::isProblem)
                 .containsExactly(true);
 
         succeed("admin", defineTopic("DISCARD"));
 
         succeed("admin", send);
-        assertThat(state.queues().discards(format))
+        assertThat(state.queues().discards())
                 .map(QueueQueries.Discards::isProblem)
                 .containsExactly(false);
     }
@@ -329,7 +329,7 @@ class StandingGrantsTest {
         succeed("admin", SEND);
         succeed("ann", "queue { delete: 'a.copy' force: true }");
 
-        assertThat(state.queues().discards(format)).hasSize(DroppedMessages.TOPICS_MAX);
+        assertThat(state.queues().discards()).hasSize(DroppedMessages.TOPICS_MAX);
         assertThat(List.of("unrouted", "purged", "evicted", "queue_deleted"))
                 .map(state.queues().dropped()::get)
                 .containsExactly(DroppedMessages.TOPICS_MAX + 1L, 1L, 1L, 1L);

@@ -153,7 +153,6 @@ final class StateReplica implements AutoCloseable {
                             .build(),
                     0));
             all.add(String.valueOf(queues.routes().settingsOf(name)));
-            all.add(queues.routes().closedByDeadLetters(name));
         }
         for (long consumer = 1; consumer <= RandomWorkload.CONSUMERS; consumer++) {
             all.add(queues.take(TakeRequest.newBuilder().setConsumer(consumer).build()));

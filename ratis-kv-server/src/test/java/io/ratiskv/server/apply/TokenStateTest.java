@@ -12,7 +12,6 @@ import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.access.TokenTable;
 import io.ratiskv.server.command.Command;
-import io.ratiskv.server.command.LogFormat;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -97,7 +96,6 @@ class TokenStateTest {
             assertThat(state.access().refusal(admin, request)).isNotNull();
             assertThat(state.access().refusal(Caller.member("n1"), request)).isNull();
         }
-        assertThat(LogFormat.neededBy(byAdmin)).isEqualTo(LogFormat.GATEWAY);
     }
 
     @ParameterizedTest
@@ -143,7 +141,6 @@ class TokenStateTest {
         apply(issue("ann", KEY, 1));
 
         Command.Builder plain = retain(KEY, "x".repeat(32)).toBuilder();
-        assertThat(LogFormat.neededBy(plain.build())).isEqualTo(LogFormat.REPLACED_CREDENTIALS);
         plain.getAccessBuilder().getSetPasswordBuilder().clearRetainCurrent();
         apply(plain.build());
 

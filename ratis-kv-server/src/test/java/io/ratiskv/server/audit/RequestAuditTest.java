@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.ratiskv.protocol.AccessRequest;
 import io.ratiskv.protocol.AccessResponse;
-import io.ratiskv.protocol.AffectedBinding;
 import io.ratiskv.protocol.DeleteRangeRequest;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
@@ -38,44 +37,6 @@ final class RequestAuditTest {
 
     @TempDir
     Path directory;
-
-    @Test
-    void a_binding_that_a_change_of_access_deletes_is_recorded_with_the_command_that_restores_it() throws Exception {
-        Request disable = Request.newBuilder()
-                .setAccess(AccessRequest.newBuilder().setDisableUser("bob"))
-                .build();
-        AffectedBinding.Builder binding = AffectedBinding.newBuilder()
-                .setTopic("news")
-                .setQueue("copy")
-                .setPattern("#")
-                .setDeleted(true);
-        Response answer = Response.newBuilder()
-                .setAccess(AccessResponse.newBuilder().addBindings(binding))
-                .build();
-
-        assertThat(recorded(AuditLevel.CHANGES, disable, answer))
-                .hasSize(2)
-                .last()
-                .asString()
-                .contains("binding_deleted", "kvctl topic bind news copy '#'");
-    }
-
-    @Test
-    void the_number_of_deleted_bindings_that_the_response_omits_is_recorded() throws Exception {
-        Request disable = Request.newBuilder()
-                .setAccess(AccessRequest.newBuilder().setDisableUser("bob"))
-                .build();
-        Response answer = Response.newBuilder()
-                .setAccess(AccessResponse.newBuilder()
-                        .addBindings(AffectedBinding.newBuilder().setDeleted(true))
-                        .setBindingsOmitted(7))
-                .build();
-
-        assertThat(recorded(AuditLevel.CHANGES, disable, answer))
-                .last()
-                .asString()
-                .contains("binding_deleted", "7 more");
-    }
 
     @Test
     void a_transaction_is_recorded_with_the_writes_of_its_executed_branch_and_without_values() throws Exception {

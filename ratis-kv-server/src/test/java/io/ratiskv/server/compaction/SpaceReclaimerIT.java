@@ -186,6 +186,7 @@ class SpaceReclaimerIT {
                 SpaceLevel.ROOMY,
                 FULL.limits(),
                 full(1L << 40).figures(),
+                0,
                 0);
         try (DataDirectory directory = DataDirectory.open(root, "test", "n1");
                 RatisMember member = start(directory);
@@ -224,7 +225,7 @@ class SpaceReclaimerIT {
 
     private static SpaceReport full(long freeBytes) {
         SpaceMeasurement figures = new SpaceMeasurement(0, 0, 0, freeBytes, 0);
-        return new SpaceReport(SpaceLevel.ROOMY, SpaceLevel.FULL, new SpaceLimits(0, 0, 0), figures, 0);
+        return new SpaceReport(SpaceLevel.ROOMY, SpaceLevel.FULL, new SpaceLimits(0, 0, 0), figures, 0, 0);
     }
 
     private static Command.Builder parsed(String command) throws TextFormat.ParseException {

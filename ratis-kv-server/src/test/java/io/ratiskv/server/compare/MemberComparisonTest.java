@@ -3,7 +3,6 @@ package io.ratiskv.server.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.ratiskv.protocol.HashResponse;
 import io.ratiskv.protocol.KnownDifference;
 import io.ratiskv.protocol.Protocol;
 import io.ratiskv.protocol.ReportedDifference;
@@ -63,8 +62,6 @@ class MemberComparisonTest {
         n1.put("more", "1");
         n2.put("more", "1");
         n1.put("more", "2");
-        n3.isOld = true;
-        n2.isOld = true;
         members.rounds(1);
         members.pass(Duration.ofHours(2));
         members.rounds(1);
@@ -181,8 +178,6 @@ class MemberComparisonTest {
         members.put("second", "entry");
         n1.put("key", "right");
         n2.put("key", "wrong");
-        n3.isOld = true;
-        n2.isOld = true;
         members.rounds(3);
 
         assertThat(known(n1)).singleElement().asString().startsWith("no majority agrees (n1 against n2)");
@@ -204,22 +199,6 @@ class MemberComparisonTest {
                         + " different entries at index 1");
         assertThat(n2.comparison.objectionToSnapshot("n3")).get().asString().contains("last copy");
         assertThat(n2.comparison.objectionToSnapshot("n1")).isEmpty();
-    }
-
-    @Test
-    void the_hash_of_an_older_release_differs_only_if_no_entry_can_be_partly_applied() {
-        members.put("second", "entry");
-        n1.put("third", "entry");
-        n2.put("third", "entry");
-        n3.isOld = true;
-        n3.partial = HashResponse.newBuilder().setAppliedIndex(1).setHash(42).build();
-        members.rounds(2);
-        assertThat(known(n1)).isEmpty();
-
-        n3.partial = null;
-        n3.put("third", "wrong");
-        members.rounds(1);
-        assertThat(known(n1)).singleElement().asString().startsWith("n3 differs");
     }
 
     @Test

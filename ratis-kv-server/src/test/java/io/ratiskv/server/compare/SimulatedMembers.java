@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** Three members with real stores, a scripted log and a manual clock. Rows are read at once, on the calling thread. */
 final class SimulatedMembers implements AutoCloseable {
@@ -77,7 +76,7 @@ final class SimulatedMembers implements AutoCloseable {
             Member leading = leader;
             leading.comparison.round();
             voters.stream()
-                    .filter(member -> member != leading && member.isUp && !member.isOld)
+                    .filter(member -> member != leading && member.isUp)
                     .forEach(member -> member.comparison.round());
         }
     }
@@ -94,13 +93,6 @@ final class SimulatedMembers implements AutoCloseable {
         private ReplicatedState state;
         MemberComparison comparison;
         boolean isUp = true;
-
-        /** Responds as release 0.3 does. */
-        boolean isOld;
-
-        /** What an old member reports in the middle of an entry. */
-        @Nullable
-        HashResponse partial;
 
         Member(String id, Path directory) {
             this.id = id;
@@ -180,20 +172,9 @@ final class SimulatedMembers implements AutoCloseable {
         }
 
         private HashResponse respond(ComparisonRequest request) {
-            HashResponse.Builder response = HashResponse.newBuilder();
-            if (!isOld) {
-                return response.setComparison(comparison.respond(request)).build();
-            }
-            return partial != null
-                    ? partial
-                    : response.setAppliedIndex(state.applied().index())
-                            .setHash(state.stateHash())
-                            .build();
-        }
-
-        @Override
-        public CompletableFuture<Long> termOf(Peer peer) {
-            return CompletableFuture.completedFuture(term);
+            return HashResponse.newBuilder()
+                    .setComparison(comparison.respond(request))
+                    .build();
         }
 
         @Override

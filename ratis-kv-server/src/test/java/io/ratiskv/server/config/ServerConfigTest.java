@@ -50,6 +50,15 @@ class ServerConfigTest {
     }
 
     @Test
+    void a_log_format_below_8_is_refused() {
+        assertThat(problemsOf("--raft.log-format=7"))
+                .containsExactly("raft.log-format is 7, but a leader writes at least format 8: remove the setting, or"
+                        + " set it to 8");
+        assertThat(parse("--raft.log-format=8").get(RaftConfig.LOG_FORMAT)).isEqualTo(8);
+        assertThat(parse("--raft.log-format=0").get(RaftConfig.LOG_FORMAT)).isZero();
+    }
+
+    @Test
     void a_large_quota_grows_the_default_write_buffer_and_the_free_space_for_compactions() {
         assertThat(parse("--storage.quota-bytes=64GiB").get(StorageConfig.WRITE_BUFFER_BYTES))
                 .isEqualTo(64L << 20);

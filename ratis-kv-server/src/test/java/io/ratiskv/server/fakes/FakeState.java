@@ -16,7 +16,6 @@ import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.RevisionTimesResponse;
 import io.ratiskv.protocol.SortTarget;
 import io.ratiskv.server.access.Caller;
-import io.ratiskv.server.command.Command;
 import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.read.QueueReader;
 import io.ratiskv.server.read.ReadRefusedException;
@@ -39,7 +38,6 @@ public final class FakeState implements StateReader {
     private volatile boolean inMemory;
     private volatile boolean broken;
     private volatile Runnable beforePage = () -> {};
-    private volatile boolean txnsReadTooMuch;
 
     public void become(long newRevision, int newPages, int newPageBytes) {
         revision = newRevision;
@@ -72,11 +70,6 @@ public final class FakeState implements StateReader {
         broken = true;
     }
 
-    /** From now on transactions are probed, and refused. */
-    public void refuseTxns() {
-        txnsReadTooMuch = true;
-    }
-
     /** From now on the current revision is that of a restored state, before its first entry. */
     public void restore() {
         firstServedRevision = revision + 1;
@@ -85,16 +78,6 @@ public final class FakeState implements StateReader {
     @Override
     public long firstServedRevision() {
         return firstServedRevision;
-    }
-
-    @Override
-    public boolean needsProbe(Command command) {
-        return txnsReadTooMuch && command.hasTxn();
-    }
-
-    @Override
-    public void probeReads(Command command) {
-        throw new ReadRefusedException(Refusal.tooLarge("txn", "reads too much", 1, 0));
     }
 
     public void beforeEachPage(Runnable action) {

@@ -16,12 +16,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** n1 is the only member and the leader, and reads formats 2 and 3. n2 is being added. */
+/** n1 is the only member and the leader, and reads formats 2 to 9. n2 is being added. */
 class FormatCheckingGroupTest {
     private static final GroupMember N1 = new GroupMember(new MemberId("n1", "a"), "n1:1", "n1:2");
     private static final GroupMember N2 = new GroupMember(new MemberId("n2", "b"), "n2:1", "n2:2");
 
-    private final FormatGate formats = new FormatGate(new LogFormats(2, 3, command -> 2), () -> 2, () -> 3);
+    private final FormatGate formats = new FormatGate(new LogFormats(2, 9, command -> 8), () -> 8, () -> 9);
     private final CompletableFuture<IdentifyResponse> answer = new CompletableFuture<>();
     private final CompletableFuture<Void> filled = new CompletableFuture<>();
     private final List<List<GroupMember>> changes = new ArrayList<>();
@@ -30,31 +30,31 @@ class FormatCheckingGroupTest {
     @Test
     void no_newer_log_format_is_enabled_while_a_member_of_an_older_build_is_being_added() {
         CompletableFuture<Void> change = keeper.change(List.of(N1), List.of(N1, N2));
-        allMembersRead(3);
-        reads(2);
+        allMembersRead(9);
+        reads(8);
         assertThat(changes).containsExactly(List.of(N1, N2));
-        allMembersRead(3);
-        assertThat(formats.newest()).isEqualTo(2);
+        allMembersRead(9);
+        assertThat(formats.newest()).isEqualTo(8);
 
         int askedBefore = formats.changes();
         filled.complete(null);
-        formats.everybodyReads(3, askedBefore);
+        formats.everybodyReads(9, askedBefore);
         assertThat(change).isCompleted();
-        assertThat(formats.newest()).isEqualTo(2);
+        assertThat(formats.newest()).isEqualTo(8);
     }
 
     @Test
     void a_member_that_cannot_read_the_log_format_is_rejected_without_blocking_later_format_upgrades() {
-        allMembersRead(3);
+        allMembersRead(9);
         CompletableFuture<Void> change = keeper.change(List.of(N1), List.of(N1, N2));
-        reads(2);
+        reads(8);
 
         assertThat(change).isCompletedExceptionally();
         assertThat(changes).isEmpty();
-        assertThat(formats.newest()).isEqualTo(3);
-        allMembersRead(2);
-        allMembersRead(3);
-        assertThat(formats.newest()).isEqualTo(3);
+        assertThat(formats.newest()).isEqualTo(9);
+        allMembersRead(8);
+        allMembersRead(9);
+        assertThat(formats.newest()).isEqualTo(9);
     }
 
     @Test
@@ -62,8 +62,8 @@ class FormatCheckingGroupTest {
         FormatCheckingGroup failing = new FormatCheckingGroup(new FakeGroup(), new NoOthers(), formats);
 
         assertThat(failing.change(List.of(N1), List.of(N1, N2))).isCompletedExceptionally();
-        allMembersRead(3);
-        assertThat(formats.newest()).isEqualTo(3);
+        allMembersRead(9);
+        assertThat(formats.newest()).isEqualTo(9);
     }
 
     @Test

@@ -66,10 +66,8 @@ class FormationTest {
         }
 
         IdentifyResponse answer() {
-            IdentifyResponse.Builder answer = IdentifyResponse.newBuilder()
-                    .setMember(self.toMessage())
-                    .setOrigin(origin)
-                    .setLogFormatMax(4);
+            IdentifyResponse.Builder answer =
+                    IdentifyResponse.newBuilder().setMember(self.toMessage()).setOrigin(origin);
             List<GroupMember> known = formed;
             if (known == null) {
                 answer.setPhase(IdentifyResponse.Phase.FORMING);
@@ -124,7 +122,6 @@ class FormationTest {
         List<GroupMember> group = running.get("n1").formed;
         assertThat(group).hasSize(3);
         assertThat(running.values()).allMatch(started -> group.equals(started.formed));
-        assertThat(running.get("n1").formation.logFormatOf("n3")).isEqualTo(4);
 
         running.put("n2", new Started("n2"));
         running.get("n2").round();

@@ -31,9 +31,9 @@ class HistoryCheckTest {
 
         joined.greet(founder, "n1~a");
 
-        assertThat(joined.check.idToStore()).isEqualTo(founder.check.id());
+        assertThat(joined.check.idToStore(() -> true)).isEqualTo(founder.check.id());
         joined.stored = founder.check.id();
-        assertThat(joined.check.idToStore()).isEmpty();
+        assertThat(joined.check.idToStore(() -> true)).isEmpty();
     }
 
     @Test
@@ -41,7 +41,7 @@ class HistoryCheckTest {
         Member joined = new Member("n2~b");
 
         assertThat(joined.check.id()).isEmpty();
-        joined.stored = joined.check.idToStore();
+        joined.stored = joined.check.idToStore(() -> true);
         assertThat(joined.check.id()).matches("[0-9a-f]{16}");
     }
 
@@ -52,7 +52,7 @@ class HistoryCheckTest {
         joined.check.learn("0123");
         joined.check.learn("0123456789abcdef");
 
-        assertThat(joined.check.idToStore()).isEqualTo("0123456789abcdef");
+        assertThat(joined.check.idToStore(() -> true)).isEqualTo("0123456789abcdef");
     }
 
     @Test
@@ -76,17 +76,14 @@ class HistoryCheckTest {
     }
 
     @Test
-    void a_member_of_release_0_4_that_leads_with_another_disk_is_reported_as_another_history() {
-        Member member = new Member("n2~b", "n1~a", "n2~b");
-        Welcome.Builder welcome = Welcome.newBuilder().setMemberId("n1").setIncarnation("c");
-        welcome.getLeaderBuilder().setMemberId("n1");
+    void a_leader_draws_no_id_while_a_member_that_may_know_it_has_not_responded() {
+        Member founder = new Member("n1~a", "n1~a");
+        Member joined = new Member("n2~b");
+        assertThat(joined.check.idToStore(() -> false)).isEmpty();
 
-        member.check.welcomed(new Peer("n1~a", "host:1"), welcome.build());
+        joined.greet(founder, "n1~a");
 
-        assertThat(member.check.otherHistories())
-                .extracting(OtherHistory::getMemberId)
-                .containsExactly("n1");
-        assertThat(member.found).isEmpty();
+        assertThat(joined.check.idToStore(() -> false)).isEqualTo(founder.check.id());
     }
 
     @Test

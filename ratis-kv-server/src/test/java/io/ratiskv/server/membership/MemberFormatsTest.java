@@ -15,17 +15,16 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The leader n1 of n1, n2 and n3; it reads formats 2 and 3. */
+/** The leader n1 of n1, n2 and n3; it reads formats 2 to 9. */
 class MemberFormatsTest {
-    private static final LogFormats NEXT = new LogFormats(2, 3, command -> 2);
+    private static final LogFormats NEXT = new LogFormats(2, 9, command -> 8);
 
-    private final Map<String, Integer> reads = new HashMap<>(Map.of("n2", 3, "n3", 3));
+    private final Map<String, Integer> reads = new HashMap<>(Map.of("n2", 9, "n3", 9));
     private final FakeLeadership leadership = new FakeLeadership(leading(true), "n1", "n1", "n2", "n3");
-    private final Map<String, Integer> said = new HashMap<>();
-    private int applied = 2;
+    private int applied = 8;
     private int asked;
     private Runnable meanwhile = () -> {};
-    private final FormatGate gate = new FormatGate(NEXT, () -> applied, () -> 2);
+    private final FormatGate gate = new FormatGate(NEXT, () -> applied, () -> 8);
     private final MemberFormats formats = new MemberFormats(
             leadership,
             peer -> {
@@ -35,45 +34,36 @@ class MemberFormatsTest {
                         ? CompletableFuture.completedFuture(reads.get(peer.memberId()))
                         : CompletableFuture.failedFuture(new IllegalStateException("down"));
             },
-            peer -> said.getOrDefault(peer.memberId(), 0),
             gate,
             NEXT);
 
     @Test
     void the_new_format_may_be_written_once_all_members_read_it() {
         formats.check();
-        assertThat(gate.newest()).isEqualTo(3);
+        assertThat(gate.newest()).isEqualTo(9);
     }
 
     @Test
     void an_older_or_unresponsive_member_keeps_the_cluster_at_the_old_format() {
-        reads.put("n3", 2);
+        reads.put("n3", 8);
         formats.check();
-        assertThat(gate.newest()).isEqualTo(2);
+        assertThat(gate.newest()).isEqualTo(8);
 
         reads.remove("n3");
         formats.check();
-        assertThat(gate.newest()).isEqualTo(2);
-    }
-
-    @Test
-    void an_unresponsive_member_counts_with_the_format_that_it_reported_earlier() {
-        reads.remove("n3");
-        said.put("n3", 3);
-        formats.check();
-        assertThat(gate.newest()).isEqualTo(3);
+        assertThat(gate.newest()).isEqualTo(8);
     }
 
     @Test
     void a_leaving_member_holds_back_the_new_format_until_it_has_left() {
-        reads.put("n4", 2);
+        reads.put("n4", 8);
         leadership.become(new Voters("n1", peers("n1", "n2", "n3"), peers("n1", "n2", "n4")));
         formats.check();
-        assertThat(gate.newest()).isEqualTo(2);
+        assertThat(gate.newest()).isEqualTo(8);
 
         leadership.become(new Voters("n1", peers("n1", "n2", "n3"), List.of()));
         formats.check();
-        assertThat(gate.newest()).isEqualTo(3);
+        assertThat(gate.newest()).isEqualTo(9);
     }
 
     @Test
@@ -83,15 +73,15 @@ class MemberFormatsTest {
             gate.membersChanged();
         };
         formats.check();
-        assertThat(gate.newest()).isEqualTo(2);
+        assertThat(gate.newest()).isEqualTo(8);
     }
 
     @Test
     void a_member_that_goes_back_to_the_older_version_is_noticed() {
         formats.check();
-        reads.put("n2", 2);
+        reads.put("n2", 8);
         formats.check();
-        assertThat(gate.newest()).isEqualTo(2);
+        assertThat(gate.newest()).isEqualTo(8);
     }
 
     @Test
@@ -99,12 +89,12 @@ class MemberFormatsTest {
         formats.check();
         leadership.become(leading(false));
         formats.check();
-        assertThat(gate.newest()).isEqualTo(2);
+        assertThat(gate.newest()).isEqualTo(8);
     }
 
     @Test
     void no_member_is_queried_once_the_new_format_is_in_use() {
-        applied = 3;
+        applied = 9;
         formats.check();
         assertThat(asked).isZero();
     }

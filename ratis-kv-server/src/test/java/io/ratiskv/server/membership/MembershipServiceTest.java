@@ -33,7 +33,7 @@ class MembershipServiceTest {
     private final FakeGroup group = new FakeGroup();
     private final Map<String, IdentifyResponse> processes = new ConcurrentHashMap<>();
     private final Set<String> silent = new HashSet<>();
-    private int formatInUse = LogFormat.OLDEST;
+    private int formatInUse = LogFormat.VERSION;
     private Runnable whileAsked = () -> {};
     private final MembershipService service =
             new MembershipService(group, new FakeOthers(), new Probe(), () -> formatInUse, () -> "ours");
@@ -97,13 +97,13 @@ class MembershipServiceTest {
 
     @Test
     void a_member_that_cannot_read_the_format_of_the_others_is_not_added() {
-        formatInUse = 5;
+        formatInUse = 9;
         processes.put("n4:2", process("n4", "x", Phase.JOINING));
-        refused(add("n4"), "reads log formats up to 2, and this cluster uses format 5");
+        refused(add("n4"), "reads log formats up to 8, and this cluster uses format 9");
 
         processes.put(
                 "n4:2",
-                process("n4", "x", Phase.JOINING).toBuilder().setLogFormatMax(5).build());
+                process("n4", "x", Phase.JOINING).toBuilder().setLogFormatMax(9).build());
         assertThat(ask(add("n4")).getDone()).isFalse();
     }
 
@@ -265,7 +265,7 @@ class MembershipServiceTest {
                 process("n3", "x", Phase.JOINING).toBuilder()
                         .setHistoryId("theirs")
                         .build());
-        // Release 0.4 reports no history.
+        // It does not know its history yet.
         processes.put(
                 "n4:2",
                 process("n4", "x", Phase.MEMBER).toBuilder()
@@ -529,6 +529,7 @@ class MembershipServiceTest {
         return IdentifyResponse.newBuilder()
                 .setMember(member(name, incarnation, "", ""))
                 .setPhase(phase)
+                .setLogFormatMax(LogFormat.VERSION)
                 .build();
     }
 

@@ -4,7 +4,6 @@ import static io.ratiskv.server.fakes.Outcomes.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.protocol.ErrorCode;
-import io.ratiskv.protocol.LeaseGrantRequest;
 import io.ratiskv.protocol.ProtectRequest;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.LogFormats;
@@ -13,15 +12,17 @@ import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.runtime.Alarm;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A build that reads formats 2 and 3, where protecting a range is new in 3. */
+/** A build that reads formats 2 to 9, where protecting a range is new in 9. */
 class FormatGateTest extends BatchedWrites {
-    private static final LogFormats NEXT = new LogFormats(2, 3, command -> command.hasProtect() ? 3 : 2);
+    private static final LogFormats NEXT = new LogFormats(2, 9, command -> command.hasProtect() ? 9 : 8);
     private static final Command PROTECT =
             Command.newBuilder().setProtect(ProtectRequest.getDefaultInstance()).build();
 
-    private int applied = 2;
-    private int wanted = 2;
+    private int applied = 8;
+    private int wanted = 9;
     private final FormatGate gate = new FormatGate(NEXT, () -> applied, () -> wanted);
 
     @Test
@@ -30,43 +31,30 @@ class FormatGateTest extends BatchedWrites {
             assertThat(refusal.code()).isEqualTo(ErrorCode.UNAVAILABLE);
             assertThat(refusal.retryAfterMs()).isPositive();
         });
-        everybodyReads(2);
+        everybodyReads(8);
         assertThat(gate.refusal(PROTECT)).map(Refusal::code).hasValue(ErrorCode.UNSUPPORTED_COMMAND);
         gate.nobodyIsAsked();
         assertThat(gate.refusal(PROTECT)).map(Refusal::code).hasValue(ErrorCode.UNAVAILABLE);
     }
 
     @Test
-    void a_new_cluster_grants_no_lease_until_the_formats_of_the_members_are_known() {
-        FormatGate newCluster = new FormatGate(LogFormats.OURS, () -> applied, LogFormats.OURS::newest);
-        Command grant = Command.newBuilder()
-                .setLeaseGrant(LeaseGrantRequest.getDefaultInstance())
-                .build();
-        assertThat(newCluster.refusal(grant)).map(Refusal::code).hasValue(ErrorCode.UNAVAILABLE);
-        assertThat(newCluster.refusal(put("a"))).isEmpty();
-
-        newCluster.everybodyReads(2, newCluster.changes());
-        assertThat(newCluster.refusal(grant)).isEmpty();
-    }
-
-    @Test
     void a_command_of_a_new_format_is_refused_as_unsupported_until_every_member_reads_that_format() {
-        everybodyReads(2);
+        everybodyReads(8);
         assertThat(gate.refusal(PROTECT)).hasValueSatisfying(refusal -> {
             assertThat(refusal.code()).isEqualTo(ErrorCode.UNSUPPORTED_COMMAND);
-            assertThat(refusal.limit()).isEqualTo(2);
-            assertThat(refusal.actual()).isEqualTo(3);
+            assertThat(refusal.limit()).isEqualTo(8);
+            assertThat(refusal.actual()).isEqualTo(9);
         });
         assertThat(gate.refusal(put("a"))).isEmpty();
 
-        everybodyReads(3);
+        everybodyReads(9);
         assertThat(gate.refusal(PROTECT)).isEmpty();
     }
 
     @Test
     void a_command_of_a_new_format_is_refused_again_after_a_member_is_downgraded() {
-        everybodyReads(3);
-        everybodyReads(2);
+        everybodyReads(9);
+        everybodyReads(8);
 
         assertThat(gate.refusal(PROTECT)).isPresent();
     }
@@ -75,24 +63,24 @@ class FormatGateTest extends BatchedWrites {
     void during_a_membership_change_the_usable_format_can_fall_but_not_rise() {
         int before = gate.changes();
         gate.membersChange();
-        gate.everybodyReads(3, before);
-        assertThat(gate.newest()).isEqualTo(2);
+        gate.everybodyReads(9, before);
+        assertThat(gate.newest()).isEqualTo(8);
 
         gate.membersChanged();
-        gate.everybodyReads(3, before);
-        assertThat(gate.newest()).isEqualTo(2);
+        gate.everybodyReads(9, before);
+        assertThat(gate.newest()).isEqualTo(8);
 
-        everybodyReads(3);
-        assertThat(gate.newest()).isEqualTo(3);
+        everybodyReads(9);
+        assertThat(gate.newest()).isEqualTo(9);
         gate.membersChange();
-        assertThat(gate.newest()).isEqualTo(3);
-        everybodyReads(2);
-        assertThat(gate.newest()).isEqualTo(2);
+        assertThat(gate.newest()).isEqualTo(9);
+        everybodyReads(8);
+        assertThat(gate.newest()).isEqualTo(8);
     }
 
     @Test
     void a_format_that_was_already_applied_is_accepted_without_asking_the_members() {
-        applied = 3;
+        applied = 9;
 
         assertThat(gate.refusal(PROTECT)).isEmpty();
         assertThat(gate.settled()).isTrue();
@@ -100,14 +88,25 @@ class FormatGateTest extends BatchedWrites {
 
     @Test
     void the_usable_format_never_exceeds_the_newest_format_of_this_build() {
+        everybodyReads(99);
+
+        assertThat(gate.newest()).isEqualTo(9);
+    }
+
+    @Test
+    void a_command_does_not_activate_its_format_before_the_operator_has() {
+        wanted = 0;
+        assertThat(gate.refusal(PROTECT)).map(Refusal::code).hasValue(ErrorCode.UNSUPPORTED_COMMAND);
+
         everybodyReads(9);
 
-        assertThat(gate.newest()).isEqualTo(3);
+        assertThat(gate.refusal(PROTECT).orElseThrow().message()).contains("raft.log-format=9");
     }
 
     @Test
     void an_entry_has_the_least_format_that_its_commands_need() {
-        everybodyReads(3);
+        applied = 9;
+        wanted = 0;
         batcher = nextBatcher();
         submit("a", "b");
         propose.runAll();
@@ -115,39 +114,59 @@ class FormatGateTest extends BatchedWrites {
         batcher.submit(PROTECT, clock.in(TIMEOUT), outcomes.of("protect"));
         tickAfter(Duration.ofSeconds(1));
 
-        assertThat(log.proposal(0).batch().getFormat()).isEqualTo(2);
-        assertThat(log.proposal(1).batch().getFormat()).isEqualTo(3);
+        assertThat(log.proposal(0).batch().getFormat()).isEqualTo(8);
+        assertThat(log.proposal(1).batch().getFormat()).isEqualTo(9);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"new term", "member down", "membership change"})
+    void a_cluster_on_format_4_gets_entries_of_format_8(String situation) {
+        applied = 4;
+        wanted = 4;
+        switch (situation) {
+            case "member down" -> everybodyReads(0);
+            case "membership change" -> gate.membersChange();
+            default -> gate.nobodyIsAsked();
+        }
+        batcher = nextBatcher();
+        var _ = batcher.passTime();
+        propose.runAll();
+        submit("a");
+        tickAfter(Duration.ofSeconds(1));
+
+        assertThat(log.batchSizes()).containsExactly(0, 1);
+        assertThat(log.proposals()).allMatch(proposal -> proposal.batch().getFormat() == 8);
+        assertThat(gate.newest()).as("what a new member must read").isEqualTo(8);
     }
 
     @Test
     void entries_use_the_configured_format_once_all_members_read_it() {
-        wanted = 3;
         batcher = nextBatcher();
         submit("a");
         propose.runAll();
-        everybodyReads(3);
+        everybodyReads(9);
         batcher.submit(put("c"), clock.in(TIMEOUT), outcomes.of("c"));
         tickAfter(Duration.ofSeconds(1));
 
-        assertThat(log.proposal(0).batch().getFormat()).isEqualTo(2);
-        assertThat(log.proposal(1).batch().getFormat()).isEqualTo(3);
-        assertThat(log.proposal(0).batch().getWriterReads()).isEqualTo(3);
+        assertThat(log.proposal(0).batch().getFormat()).isEqualTo(8);
+        assertThat(log.proposal(1).batch().getFormat()).isEqualTo(9);
+        assertThat(log.proposal(0).batch().getWriterReads()).isEqualTo(9);
     }
 
     @Test
     void a_configured_format_unknown_to_this_build_is_not_written() {
-        wanted = 9;
-        everybodyReads(9);
+        wanted = 99;
+        everybodyReads(99);
         batcher = nextBatcher();
         submit("a");
         propose.runAll();
 
-        assertThat(log.proposal(0).batch().getFormat()).isEqualTo(3);
+        assertThat(log.proposal(0).batch().getFormat()).isEqualTo(9);
     }
 
     @Test
     void a_refused_command_is_not_proposed() {
-        everybodyReads(2);
+        everybodyReads(8);
         batcher = nextBatcher();
         batcher.submit(PROTECT, clock.in(TIMEOUT), outcomes.of("protect"));
         propose.runAll();

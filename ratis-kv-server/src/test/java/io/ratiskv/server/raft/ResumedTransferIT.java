@@ -106,9 +106,8 @@ class ResumedTransferIT {
         assertThat(kept(ask())).doesNotContain(nameOf(complete.get(0)));
     }
 
-    /** Release 0.2 passes the chunks to Ratis as they are. */
     @Test
-    void a_follower_that_was_rolled_back_rejects_a_transfer_that_omits_tables() throws Exception {
+    void ratis_alone_rejects_a_transfer_that_omits_tables() throws Exception {
         send(complete.subList(0, 1));
 
         for (InstallSnapshotRequestProto chunk : resumed()) {

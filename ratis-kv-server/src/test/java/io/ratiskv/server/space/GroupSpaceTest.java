@@ -86,20 +86,13 @@ class GroupSpaceTest {
     }
 
     @Test
-    void the_compact_revision_is_the_highest_that_a_member_needs_and_unlimited_for_an_older_build() {
+    void the_compact_revision_is_the_highest_that_a_member_needs() {
         Space stated = SpaceMessages.message(FULL.withCompactRevisionNeeded(70));
         look(FULL.withCompactRevisionNeeded(50), SpaceMessages.report(stated), ROOMY);
         assertThat(group.compactRevisionNeeded()).isEqualTo(70);
 
         look(ROOMY, SpaceMessages.report(SpaceMessages.message(FULL.withCompactRevisionNeeded(0))), ROOMY);
         assertThat(group.compactRevisionNeeded()).isZero();
-
-        look(
-                ROOMY,
-                SpaceMessages.report(
-                        stated.toBuilder().clearCompactRevisionNeeded().build()),
-                ROOMY);
-        assertThat(group.compactRevisionNeeded()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test

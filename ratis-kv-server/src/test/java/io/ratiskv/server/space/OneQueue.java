@@ -2,7 +2,6 @@ package io.ratiskv.server.space;
 
 import io.ratiskv.protocol.TopicBinding;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
@@ -11,11 +10,6 @@ import org.jspecify.annotations.Nullable;
  * bytes.
  */
 final class OneQueue implements QueueFacts {
-    @Override
-    public boolean keepsBacklogOnDisk() {
-        return true;
-    }
-
     @Override
     public int messages() {
         return 0;
@@ -42,11 +36,6 @@ final class OneQueue implements QueueFacts {
     }
 
     @Override
-    public int weightOfId(String messageId) {
-        return 1;
-    }
-
-    @Override
     public List<String> queuesOf(String topic, String routingKey) {
         return topic.equals("news") ? List.of("jobs") : List.of();
     }
@@ -62,12 +51,7 @@ final class OneQueue implements QueueFacts {
     }
 
     @Override
-    public Optional<String> closedByDeadLetters(String queue) {
-        return Optional.empty();
-    }
-
-    @Override
-    public @Nullable DeadLetterRoute deadLetterRoute(String queue) {
-        return queue.equals("jobs") ? new DeadLetterRoute("", false) : null;
+    public @Nullable String deadLetterQueueOf(String queue) {
+        return queue.equals("jobs") ? "" : null;
     }
 }

@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ratiskv.server.KvServer;
 import io.ratiskv.server.ServerParts;
-import io.ratiskv.server.command.LogFormat;
-import io.ratiskv.server.command.LogFormats;
 import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.restore.RestoreMain;
 import io.ratiskv.server.runtime.FatalFaultHandler;
@@ -73,16 +71,6 @@ public final class EmbeddedMember implements AutoCloseable {
     public EmbeddedMember parts(ServerParts substitutes) {
         parts = substitutes;
         return this;
-    }
-
-    /** Makes the member read no log format after this one, as an earlier release does. */
-    public EmbeddedMember upToFormat(int newest) {
-        return parts(new ServerParts() {
-            @Override
-            public LogFormats formats() {
-                return new LogFormats(LogFormat.OLDEST, newest, LogFormat::neededBy);
-            }
-        });
     }
 
     /** By default, a fatal fault throws an {@link AssertionError} in the thread that reports it. */

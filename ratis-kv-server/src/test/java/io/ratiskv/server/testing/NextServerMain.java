@@ -28,6 +28,8 @@ public final class NextServerMain {
     }
 
     private static int neededBy(Command command) {
-        return command.hasProtect() ? LogFormat.VERSION + 1 : LogFormat.neededBy(command);
+        return command.hasProtect()
+                ? LogFormat.VERSION + 1
+                : LogFormats.OURS.neededBy().applyAsInt(command);
     }
 }

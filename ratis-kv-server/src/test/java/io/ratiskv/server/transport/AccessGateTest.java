@@ -1,6 +1,5 @@
 package io.ratiskv.server.transport;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -10,10 +9,7 @@ import io.ratiskv.protocol.AccessRequest;
 import io.ratiskv.protocol.AccessStatusQuestion;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
-import io.ratiskv.protocol.Fence;
 import io.ratiskv.protocol.IdentifyResponse;
-import io.ratiskv.protocol.NewPassword;
-import io.ratiskv.protocol.ProtectRequest;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.RevokedCertificate;
 import io.ratiskv.protocol.WatchRequest;
@@ -101,7 +97,6 @@ class AccessGateTest {
         }
     }
 
-    /** Else older builds could not read the log any more. */
     @Test
     void a_forbidden_access_change_does_not_enter_the_log_before_access_control_is_in_use() throws IOException {
         try (RawClient ann = user("ann")) {
@@ -244,50 +239,6 @@ class AccessGateTest {
             assertThat(proposed.getDenied().getField()).isEqualTo("not-ready");
             assertThat(proposed.getDenied().getMessage()).contains("ann").contains("conf/");
         }
-    }
-
-    @Test
-    void on_log_format_4_the_leader_denies_what_format_5_checks_when_it_is_applied() throws IOException {
-        String bytes = "'" + "x".repeat(32) + "'";
-        member.access.logFormat = 4;
-        member.access.revision = 7;
-        member.access.permissions = SomePermissions.after(
-                "begin: true",
-                "grant { role: 'a' grants { verb: WRITE key: 'a' } }",
-                "add_user { name: 'ann' roles: 'a' password { iterations: 4096 salt: " + bytes + " stored_key: " + bytes
-                        + " server_key: " + bytes + " } }");
-        Request.Builder lift = Request.newBuilder()
-                .setRequestId(2)
-                .setProtect(ProtectRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8("a"))
-                        .setRemove(true));
-        NewPassword.Builder own = NewPassword.newBuilder()
-                .setUser("ann")
-                .setPassword(requireNonNull(
-                        requireNonNull(member.access.permissions.user("ann")).password()));
-        try (RawClient ann = user("ann");
-                RawClient admin = user("admin")) {
-            assertThat(ann.ask(lift).getError().getMessage()).contains("only an administrator");
-            assertThat(ann.ask(fencedPut(8)).getError().getCode()).isEqualTo(ErrorCode.FENCE_REQUIRED);
-            assertThat(ann.ask(access(AccessRequest.newBuilder().setSetPassword(own))
-                                    .clearWriteId())
-                            .getError()
-                            .getMessage())
-                    .contains("raft.log-format");
-            assertThat(member.log.proposals()).isEmpty();
-
-            ann.ask(fencedPut(7));
-            admin.ask(lift);
-            assertThat(member.log.proposal(0).batch().getCommands(0).hasPut()).isTrue();
-            assertThat(member.log.proposal(1).batch().getCommands(0).hasProtect())
-                    .isTrue();
-        }
-    }
-
-    private static Request.Builder fencedPut(long token) {
-        return RawClient.put(2, "a", 1)
-                .clearWriteId()
-                .addFences(Fence.newBuilder().setToken(token));
     }
 
     private void permitted() {

@@ -9,7 +9,6 @@ import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.access.RequestNeeds;
 import io.ratiskv.server.access.StateFacts;
-import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.consensus.Refusal;
 import java.util.Arrays;
 import java.util.List;
@@ -18,8 +17,6 @@ import org.jspecify.annotations.Nullable;
 /** Permissions that the test chooses, without a state behind them. */
 final class FakeAccess implements AccessCheck {
     volatile Permissions permissions = Permissions.UNUSED;
-    volatile int logFormat = LogFormat.VERSION;
-    volatile long revision = 1;
     volatile boolean beginning;
     volatile byte[] ownCertificate = {};
     volatile List<String> withoutTls = List.of();
@@ -53,16 +50,6 @@ final class FakeAccess implements AccessCheck {
     @Override
     public boolean isOwnCertificate(byte[] fingerprint) {
         return Arrays.equals(fingerprint, ownCertificate);
-    }
-
-    @Override
-    public int logFormat() {
-        return logFormat;
-    }
-
-    @Override
-    public long revision() {
-        return revision;
     }
 
     @Override

@@ -20,7 +20,6 @@ import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.SnapshotRequest;
 import io.ratiskv.protocol.StatusRequest;
 import io.ratiskv.protocol.TermRequest;
-import io.ratiskv.protocol.TxnRequest;
 import io.ratiskv.protocol.WatchRequest;
 import io.ratiskv.server.fakes.FakeLog;
 import java.io.IOException;
@@ -103,16 +102,6 @@ class FrontEndReadsTest extends FrontEndStories {
     }
 
     @Test
-    void a_transaction_that_would_read_too_much_is_refused_before_the_log() throws IOException {
-        member.state.refuseTxns();
-        try (RawClient client = member.client()) {
-            Response response = client.ask(request(2).setTxn(TxnRequest.getDefaultInstance()));
-
-            assertThat(response.getError().getCode()).isEqualTo(ErrorCode.TOO_LARGE);
-        }
-    }
-
-    @Test
     void range_resolve_status_hash_term_and_read_index_requests_are_answered() throws IOException {
         try (RawClient client = member.client()) {
             assertThat(client.ask(range(2)).getRange().getKvsCount()).isEqualTo(1);
@@ -160,7 +149,6 @@ class FrontEndReadsTest extends FrontEndStories {
         }
     }
 
-    /** After a retry delay, a client of release 0.5 asks the same member again. */
     @Test
     void a_member_without_a_leader_asks_for_no_retry_delay_so_that_clients_try_another() throws IOException {
         ByteString key = ByteString.copyFromUtf8("a");

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.TextFormat;
 import io.ratiskv.protocol.CredentialIdentity;
 import io.ratiskv.protocol.Error;
-import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.server.testing.EmbeddedCluster;
@@ -135,20 +134,13 @@ class JwtLoginIT {
     }
 
     @Test
-    void a_token_is_refused_without_tls_and_a_binding_below_log_format_8() throws Exception {
-        try (EmbeddedMember old = EmbeddedMember.alone(root.resolve("old")).upToFormat(7)) {
-            old.start("--security.certificates=" + files.member("old"), "--security.accept-plaintext=true")
+    void a_token_is_refused_without_tls() throws Exception {
+        try (EmbeddedMember mixed = EmbeddedMember.alone(root.resolve("mixed"))) {
+            mixed.start("--security.certificates=" + files.member("mixed"), "--security.accept-plaintext=true")
                     .awaitReady();
-            RawClient plain = own(new RawClient(address(old)));
-            RawClient member =
-                    own(new RawClient(address(old), files.client(CertificateDirectory.MEMBERS.localMember("n9"))));
 
-            assertThat(refusal(plain, token("ann"))).contains("only over TLS");
-            await().until(
-                            () -> ask(member, "access { add_token_subject " + binding("ann") + " }")
-                                    .getError()
-                                    .getCode(),
-                            ErrorCode.UNSUPPORTED_COMMAND::equals);
+            assertThat(refusal(own(new RawClient(address(mixed))), token("ann")))
+                    .contains("only over TLS");
         }
     }
 

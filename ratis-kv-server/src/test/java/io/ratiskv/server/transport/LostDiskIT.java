@@ -146,11 +146,8 @@ class LostDiskIT {
     @Test
     void a_restored_member_does_not_yield_to_a_returning_member_and_both_report_the_other_history() throws Exception {
         String history = grow();
-        // The store has the id only after a write that follows the leader's poll of the log formats.
-        await().until(() -> {
-            put("paid", 0, 1, 2);
-            return status(0).getLogFormat() >= LogFormat.HISTORY_IDS;
-        });
+        put("paid", 0, 1, 2);
+        await().until(() -> status(0).getLogFormat() >= LogFormat.HISTORY_IDS);
         stop(0, 1, 2);
         Path state = root.resolve("state");
         RestoredStateInit.make(data(0).resolve("store"), state, StateLimits.defaults(), 1_000, "test", Set.of());

@@ -21,7 +21,7 @@ public final class FollowerLink implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerLink.class);
     private static final long PAUSE_MILLIS = 1_000;
 
-    /** The backoff after an unusable connection. A follower of an earlier build logs a stack trace for each attempt. */
+    /** The backoff after an unusable connection. */
     private static final long USELESS_PAUSE_MILLIS = 30_000;
 
     private final Purpose purpose;

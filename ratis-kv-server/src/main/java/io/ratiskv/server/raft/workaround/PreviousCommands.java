@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Adds the checksum of the previous entry's commands to an AppendEntries request, for {@link CommitGuard}. Raft names
  * that entry by term and index, which do not distinguish two leaders of one term. The entry of an election has no
  * commands, so the checksums of earlier entries follow, back to the last one with commands. They are in a field that
- * Ratis does not know: releases up to 0.3 ignore it, and those up to 0.6 send and compare one checksum.
+ * Ratis does not know.
  *
  * <p>The follower cannot ask for the entry instead: a leader that has purged it would send a snapshot.
  *

@@ -4,8 +4,8 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 
 /**
  * Marks the chunks of a transfer that omits tables, by numbering them from a high base. Ratis 3.3.0 cannot resume a
- * transfer, and installs whatever files it receives. A member that has been rolled back to such a release since it
- * reported its tables rejects these chunks as out of order, instead of replacing its data with an incomplete snapshot.
+ * transfer, and installs whatever files it receives. A follower recognizes these chunks by their numbers, and Ratis
+ * alone rejects them as out of order, instead of replacing the data with an incomplete snapshot.
  *
  * <p>Test: {@code ResumedTransferIT}. Can go when Ratis resumes transfers.
  */

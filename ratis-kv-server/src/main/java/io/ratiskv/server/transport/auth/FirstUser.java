@@ -1,7 +1,6 @@
 package io.ratiskv.server.transport.auth;
 
 import io.ratiskv.protocol.AccessRequest;
-import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.consensus.LogStatus;
@@ -9,7 +8,6 @@ import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.propose.WriteBatcher;
 import io.ratiskv.server.propose.WriteReply;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -30,7 +28,6 @@ public final class FirstUser {
     private final BooleanSupplier open;
     private final Supplier<LogStatus> status;
     private final WriteBatcher writes;
-    private final AtomicBoolean waits = new AtomicBoolean();
     private boolean warned;
 
     /**
@@ -73,14 +70,7 @@ public final class FirstUser {
 
         @Override
         public void refused(Refusal refusal) {
-            if (refusal.code() == ErrorCode.UNSUPPORTED_COMMAND && waits.compareAndSet(false, true)) {
-                LOG.warn(
-                        "This new cluster accepts no writes until all members have responded, because this member"
-                                + " has not seen them before: {}",
-                        refusal.message());
-            } else {
-                LOG.debug("The first user has not been created yet: {}", refusal.message());
-            }
+            LOG.debug("The first user has not been created yet: {}", refusal.message());
         }
     }
 }

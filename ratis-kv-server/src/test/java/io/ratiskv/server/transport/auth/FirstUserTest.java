@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.command.LogFormats;
 import io.ratiskv.server.consensus.LogClock;
 import io.ratiskv.server.fakes.FakeLog;
@@ -25,8 +26,7 @@ class FirstUserTest {
 
     private final FakeLog log = new FakeLog();
     private final TaskQueue propose = new TaskQueue();
-    private final int oldest = LogFormats.OURS.oldest();
-    private final FormatGate gate = new FormatGate(LogFormats.OURS, () -> oldest, () -> oldest);
+    private final FormatGate gate = new FormatGate(LogFormats.OURS, () -> LogFormat.OLDEST, () -> LogFormat.OLDEST);
     private boolean beginning;
     private boolean open;
     private final FirstUser firstUser = new FirstUser(
@@ -58,14 +58,8 @@ class FirstUserTest {
     }
 
     @Test
-    void a_new_cluster_says_once_that_it_waits_for_a_member_that_does_not_answer() {
+    void a_new_cluster_creates_its_first_user_before_any_other_member_has_responded() {
         beginning = true;
-        gate.everybodyReads(oldest, gate.changes());
-        reload();
-        assertThat(log.proposals()).isEmpty();
-        assertThat(warnings()).singleElement().asString().contains("until all members have responded");
-
-        gate.everybodyReads(LogFormats.OURS.newest(), gate.changes());
         reload();
         assertThat(log.proposal(0).batch().getCommands(0).getAccess().getBegin())
                 .isTrue();
