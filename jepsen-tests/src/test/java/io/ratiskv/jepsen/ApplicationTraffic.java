@@ -53,10 +53,12 @@ final class ApplicationTraffic implements AutoCloseable {
         this.deadline = deadline;
         // Only the deadline limits a stall, so the client must hold all calls that begin during one.
         inFlightMax = Math.max(1_024, (int) (perSecond * (deadline.toSeconds() + 1)));
+        long start;
         try (KvClient operator = Clients.open(cluster.endpoints(), "setup")) {
             operator.admin().protect(KeyRange.prefix("fenced/"));
+            start = operator.put("setup", "").revision();
         }
-        client("watch").watch(Watch.prefix("open/").from(1).onlyPuts(), events);
+        client("watch").watch(Watch.prefix("open/").from(start).onlyPuts(), events);
         KvClient holder = client("lock");
         lock = FencedLock.of(holder, "locks/traffic", LOCK_TTL);
         lock.lockAndGetFence();

@@ -2,19 +2,17 @@ package io.ratiskv.jepsen;
 
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.Consume;
 import io.ratiskv.client.ConsumeHandle;
 import io.ratiskv.client.KvClient;
-import io.ratiskv.client.KvException;
 import io.ratiskv.client.Message;
-import io.ratiskv.client.ProtocolMismatchException;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Queues;
 import io.ratiskv.jepsen.KvctlProcess.Jit;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
+import io.ratiskv.jepsen.cluster.Distribution;
 import io.ratiskv.jepsen.cluster.Hosts;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
@@ -106,16 +104,18 @@ class ArchiveIT {
         assertThat(timeline.unseen()).as("faults without evidence").isEmpty();
     }
 
-    /** The old members are this build, limited to log format 4. */
+    /** The old members are {@code -Dold.build}, on recorded disks. */
     @Test
-    void a_restore_crosses_an_upgrade_and_the_change_from_log_format_4_to_5() throws IOException {
-        try (LocalCluster cluster = LocalCluster.prepare(
-                        Scenario.specForElections("archive-upgrade").setting("raft.log-format", "4"));
+    void a_restore_crosses_an_upgrade_and_the_change_from_log_format_4_to_8() throws IOException {
+        Distribution old = Scenario.requireOldBuild();
+        try (var _ = RecordedDisks.awaitTurn();
+                LocalCluster cluster = LocalCluster.prepare(
+                        RecordedDisks.onFormat4(Scenario.specForElections(RecordedDisks.CLUSTER)));
                 Scenario scenario = new Scenario()) {
             Map<Member, ServerCommand> upgraded = new HashMap<>();
             for (Member member : cluster.members()) {
                 upgraded.put(member, member.command());
-                member.startNextAs(limitedToFormat4(member.command()));
+                member.startNextAs(old.command(member.command()));
             }
             ClusterArchive.start(cluster);
             // The archive begins during the upgrade. The leader remains an old one.
@@ -138,25 +138,19 @@ class ArchiveIT {
                                 n -> CompletableFuture.supplyAsync(
                                         () -> queues.send(Message.to("jobs").body(Long.toString(n)))))) {
                     workloads.awaitCalls(100);
-                    assertThatThrownBy(() -> queues.bind("events", "jobs", "a.*"))
-                            .as("a command of format 5")
-                            .isInstanceOf(KvException.class);
+                    RecordedDisks.awaitLogFormat(cluster, 4);
                     revisions.add(original.put("step", "one new member").revision());
 
                     for (Member member : cluster.members()) {
                         if (member != first) {
-                            member.startNextAs(upgraded.get(member)).set("raft.log-format", "5");
-                            Scenario.restartAs(cluster, member, member.command());
+                            Scenario.restartAs(cluster, member, upgraded.get(member));
                             workloads.awaitCalls(40);
                         }
                     }
-                    Scenario.restartAs(
-                            cluster, first, first.set("raft.log-format", "5").command());
-                    await("log format 5")
-                            .ignoreException(ProtocolMismatchException.class)
-                            .until(() -> queues.bind("events", "jobs", "a.*"));
+                    RecordedDisks.awaitLogFormat(cluster, 8);
+                    queues.bind("events", "jobs", "a.*");
                     workloads.awaitCalls(100);
-                    revisions.add(original.put("step", "format 5").revision());
+                    revisions.add(original.put("step", "format 8").revision());
                     ClusterArchive.awaitComplete(archiver);
                     workloads.finish();
                     assertThat(original.get("done/0")).isPresent();
@@ -167,13 +161,6 @@ class ArchiveIT {
                     .isOne();
             revisions.forEach(revision -> archive.assertRestores(revision, original));
         }
-    }
-
-    /** The setting is only a minimum: a new cluster uses the newest format that all its members read. */
-    private static ServerCommand limitedToFormat4(ServerCommand command) {
-        List<String> flags = new ArrayList<>(command.jvmFlags());
-        flags.add("-Dlog-format.newest=4");
-        return new ServerCommand(ServerCommand.PREVIOUS_MAIN, flags, command.arguments(), command.classPath());
     }
 
     /** Kills the archiver, and starts it again as a service manager would. It must not exit for any other reason. */

@@ -2,10 +2,13 @@ package io.ratiskv.jepsen;
 
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Lease;
 import io.ratiskv.client.LeaseInfo;
+import io.ratiskv.client.ProtocolMismatchException;
 import io.ratiskv.client.Range;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
@@ -20,14 +23,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests the transition from the previous version's log format to the current one. */
+/** Tests the transition from this version's log format to that of a next version, in which {@code protect} is new. */
 class RaisedFormatIT {
     private static final int WRITES = 25;
     // Far longer than a restart of all members on a busy machine.
     private static final Duration TTL = Duration.ofMinutes(3);
     private static final int EXIT_OTHER_FORMAT = 4;
 
-    // Over a minute. Run it when a format changes: no other test goes back to an earlier build.
+    // Over a minute. Run it when a format changes.
     @Test
     @Tag("soak")
     void an_upgraded_cluster_can_roll_back_until_the_operator_raises_the_log_format_and_keeps_its_history()
@@ -37,7 +40,7 @@ class RaisedFormatIT {
                         .setting("raft.log-preserved-entries", "0"));
                 Scenario scenario = new Scenario()) {
             for (Member member : cluster.members()) {
-                startAs(member, ServerCommand.PREVIOUS_MAIN);
+                startAs(member, ServerCommand.SERVER_MAIN);
             }
             cluster.awaitServing(TIMEOUT);
             KvClient client = scenario.client(cluster);
@@ -47,14 +50,18 @@ class RaisedFormatIT {
 
             restartAll(cluster);
             write(client, "upgraded", past);
+            assertThatThrownBy(() -> client.admin().protect(KeyRange.prefix("rejected/")))
+                    .isInstanceOf(ProtocolMismatchException.class)
+                    .hasMessageContaining("raft.log-format=9");
             Member back = cluster.follower();
-            restartAs(cluster, back, ServerCommand.PREVIOUS_MAIN);
+            restartAs(cluster, back, ServerCommand.SERVER_MAIN);
             write(client, "one went back", past);
 
-            cluster.members().forEach(member -> member.set("raft.log-format", "8"));
+            cluster.members().forEach(member -> member.set("raft.log-format", "9"));
             restartAll(cluster);
             awaitRaised(cluster, cluster.follower(), client);
             write(client, "raised", past);
+            client.admin().protect(KeyRange.prefix("accepted/"));
             assertThat(before.state()).as("granted in the older format").isEqualTo(Lease.State.ALIVE);
             before.close();
             Lease overtaken = client.leases().grant(TTL, 7);
@@ -85,7 +92,7 @@ class RaisedFormatIT {
                 client.put("raise", "");
             }
             stop(member);
-            startAs(member, ServerCommand.PREVIOUS_MAIN);
+            startAs(member, ServerCommand.SERVER_MAIN);
             int exit = Poll.until(
                     "the version before to serve or to end",
                     TIMEOUT,
@@ -97,7 +104,7 @@ class RaisedFormatIT {
             cluster.awaitServing(member, TIMEOUT);
             return exit == EXIT_OTHER_FORMAT ? Optional.of(exit) : Optional.empty();
         });
-        assertThat(member.process().log()).contains("has format 8, but this build reads formats 2 to 7 only");
+        assertThat(member.process().log()).contains("has format 9, but this build reads formats 2 to 8 only");
     }
 
     private static void write(KvClient client, String what, Map<Long, String> past) {
@@ -114,10 +121,10 @@ class RaisedFormatIT {
                 .valueText();
     }
 
-    /** Restarts all members together as this version. Mixed versions are tested where one member is rolled back. */
+    /** Restarts all members together as the next version. Mixed versions are tested where one member is rolled back. */
     private static void restartAll(LocalCluster cluster) {
         cluster.members().parallelStream().forEach(RaisedFormatIT::stop);
-        cluster.members().forEach(member -> startAs(member, ServerCommand.SERVER_MAIN));
+        cluster.members().forEach(member -> startAs(member, ServerCommand.NEXT_MAIN));
         cluster.awaitServing(TIMEOUT);
     }
 

@@ -16,8 +16,6 @@ import io.ratiskv.jepsen.wire.WireConnection;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,16 +27,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Starts this build on the disks that a release left on three members, and replays the recorded requests. The responses
- * must equal those of the release. See {@code src/test/resources/compat}.
+ * Starts this build on the disks that a release left on three members, and replays the recorded requests, once after
+ * the leader has raised the log format, and once after a restart. The responses must equal those of the release.
+ * See {@code src/test/resources/compat}.
  */
 class RecordedClusterIT {
-    private static final Path RELEASES = Path.of("src", "test", "resources", "compat");
-    private static final String NAME = "recorded";
-    // The disks record their members' addresses. Only this test uses this address, and concurrent builds take turns.
-    private static final String HOST = "127.83.17.5";
-    private static final int FIRST_PORT = 17_100;
-    private static final int PORTS = 6;
+    private static final int LOG_FORMAT = 8;
     // The codes below it mean: not here, or not now.
     private static final int REJECTED = 100;
     private static final Duration TURN = Duration.ofMinutes(5);
@@ -50,10 +44,10 @@ class RecordedClusterIT {
         if (release.isEmpty()) {
             return;
         }
-        Path directory = Files.createDirectories(RELEASES.resolve(release));
-        Path data = fresh("recorded-data");
-        awaitTurn();
-        try (LocalCluster cluster = LocalCluster.start(spec(data))) {
+        Path directory = Files.createDirectories(RecordedDisks.RELEASES.resolve(release));
+        Path data = RecordedDisks.fresh("recorded-data");
+        try (var _ = RecordedDisks.awaitTurn();
+                LocalCluster cluster = LocalCluster.start(spec(data))) {
             Conversation.record(cluster, directory);
             for (Member member : cluster.members()) {
                 member.process().terminate();
@@ -64,33 +58,44 @@ class RecordedClusterIT {
     }
 
     static List<Path> releases() throws IOException {
-        try (Stream<Path> releases = Files.list(RELEASES)) {
+        try (Stream<Path> releases = Files.list(RecordedDisks.RELEASES)) {
             return releases.filter(Files::isDirectory).sorted().toList();
         }
     }
 
     @ParameterizedTest
     @MethodSource("releases")
-    void members_start_on_the_disks_of_an_earlier_release_and_return_its_recorded_responses(Path release)
+    void the_disks_of_a_release_are_raised_to_log_format_8_and_keep_their_content_across_a_restart(Path release)
             throws IOException, InterruptedException {
-        Path data = fresh("compat-data");
+        Path data = RecordedDisks.fresh("compat-data");
         RecordedDisks.unpack(release, data);
         // One member has its store, one makes it from the snapshot and the log, one from nothing: from what a leader
         // sends.
         Directories.delete(data.resolve("n2").resolve("store"));
-        awaitTurn();
-        try (LocalCluster cluster = LocalCluster.start(spec(data));
+        try (var _ = RecordedDisks.awaitTurn();
+                LocalCluster cluster = LocalCluster.start(spec(data));
                 KvClient client = KvClient.builder()
                         .endpoints(List.of(cluster.endpoints().split(",")))
                         .deadline(TIMEOUT)
                         .build()) {
-            cluster.awaitSameState(TIMEOUT);
-            for (Conversation.Line line : Conversation.read(release)) {
-                assertThat(Conversation.plain(answer(cluster, line.request())))
-                        .as(line.name())
-                        .isEqualTo(Conversation.plain(line.answer()));
+            RecordedDisks.awaitLogFormat(cluster, LOG_FORMAT);
+            List<Conversation.Line> lines = Conversation.read(release);
+            replay(cluster, client, lines);
+            long hash = cluster.awaitSameState(TIMEOUT).getHash();
+
+            cluster.members().forEach(member -> member.process().terminate());
+            for (Member member : cluster.members()) {
+                assertThat(member.process().awaitExit(TIMEOUT)).hasValue(0);
             }
-            assertThat(events(client)).isEqualTo(Conversation.EVENTS);
+            cluster.members().forEach(Member::start);
+            cluster.awaitServing(TURN);
+            assertThat(cluster.awaitSameState(TIMEOUT).getHash()).isEqualTo(hash);
+            RecordedDisks.awaitLogFormat(cluster, LOG_FORMAT);
+            // The rejected writes of the first replay have changed the hash.
+            replay(
+                    cluster,
+                    client,
+                    lines.stream().filter(line -> !line.request().hasHash()).toList());
             assertThat(client.put("after", "the upgrade").revision()).isPositive();
 
             Member lost = cluster.follower();
@@ -99,6 +104,25 @@ class RecordedClusterIT {
             cluster.awaitServing(lost, TURN);
             cluster.awaitSameState(TIMEOUT);
         }
+    }
+
+    private static ClusterSpec spec(Path data) {
+        return RecordedDisks.on(data, Scenario.spec(RecordedDisks.CLUSTER))
+                .setting("raft.log-segment-bytes", "8MiB")
+                .setting("snapshot.kept", "2");
+    }
+
+    private static void replay(LocalCluster cluster, KvClient client, List<Conversation.Line> lines)
+            throws InterruptedException {
+        for (Conversation.Line line : lines) {
+            Response.Builder answer = Conversation.plain(answer(cluster, line.request())).toBuilder();
+            // Errors have these two from log format 8 on.
+            if (answer.hasError() && line.answer().getError().getReasonValue() == 0) {
+                answer.getErrorBuilder().clearReason().clearSubject();
+            }
+            assertThat(answer.build()).as(line.name()).isEqualTo(Conversation.plain(line.answer()));
+        }
+        assertThat(events(client)).isEqualTo(Conversation.EVENTS);
     }
 
     /** Sends the request to the leader, and retries while there is none. */
@@ -126,37 +150,5 @@ class RecordedClusterIT {
             }
         }
         return events;
-    }
-
-    private static ClusterSpec spec(Path data) {
-        ClusterSpec spec = Scenario.spec(NAME)
-                .at(HOST, FIRST_PORT)
-                .setting("raft.log-segment-bytes", "8MiB")
-                .setting("snapshot.kept", "2");
-        for (String member : List.of("n1", "n2", "n3")) {
-            spec.dataDirectory(member, data.resolve(member));
-        }
-        return spec;
-    }
-
-    private static Path fresh(String name) throws IOException {
-        Path data = Path.of(System.getProperty("jepsen.runs", "target/jepsen-runs"))
-                .toAbsolutePath()
-                .resolve(name);
-        Directories.delete(data);
-        return Files.createDirectories(data);
-    }
-
-    private static void awaitTurn() {
-        Poll.until("the addresses " + HOST + ":" + FIRST_PORT + " and following", TURN, () -> {
-            for (int port = FIRST_PORT; port < FIRST_PORT + PORTS; port++) {
-                try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getByName(HOST))) {
-                    socket.setReuseAddress(true);
-                } catch (IOException taken) {
-                    return Optional.empty();
-                }
-            }
-            return Optional.of(true);
-        });
     }
 }

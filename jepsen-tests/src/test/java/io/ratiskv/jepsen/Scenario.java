@@ -27,8 +27,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /** Shared test support: small members, clients that close with the test, restarts and checks of histories. */
@@ -114,16 +112,10 @@ final class Scenario implements AutoCloseable {
 
     /** Restarts a member with this command as an operator does, and requires a timely, clean shutdown. */
     static void restartAs(LocalCluster cluster, Member member, ServerCommand next) {
-        restartAs(cluster, member, next, Set.of(0));
-    }
-
-    static void restartAs(LocalCluster cluster, Member member, ServerCommand next, Set<Integer> exitCodes) {
         member.process().terminate();
-        OptionalInt exit = member.process().awaitExit(SHUTDOWN_MAX);
-        assertThat(exit)
-                .as("%s exits within %s of SIGTERM", member.id(), SHUTDOWN_MAX)
-                .isPresent();
-        assertThat(exit.getAsInt()).as("the exit code of %s", member.id()).isIn(exitCodes);
+        assertThat(member.process().awaitExit(SHUTDOWN_MAX))
+                .as("the exit code of %s, within %s of SIGTERM", member.id(), SHUTDOWN_MAX)
+                .hasValue(0);
         member.startNextAs(next).start();
         cluster.awaitServing(member, TIMEOUT);
     }
@@ -138,6 +130,12 @@ final class Scenario implements AutoCloseable {
         return Optional.ofNullable(System.getProperty("old.build"))
                 .map(Path::of)
                 .map(Distribution::in);
+    }
+
+    static Distribution requireOldBuild() {
+        return oldBuild()
+                .orElseThrow(() ->
+                        new AssertionError("-Dold.build must name the previous release; ./check faults builds it"));
     }
 
     @Override

@@ -3,13 +3,9 @@ package io.ratiskv.jepsen;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
-import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.MembershipChange;
-import io.ratiskv.client.ProtocolMismatchException;
 import io.ratiskv.client.Put;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.Distribution;
@@ -18,23 +14,20 @@ import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.cluster.ServerCommand;
 import io.ratiskv.jepsen.load.Load;
+import io.ratiskv.jepsen.load.WriterProcess;
+import io.ratiskv.jepsen.wire.Identity;
 import io.ratiskv.jepsen.workload.Clients;
 import io.ratiskv.protocol.StatusResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Upgrades three members under load, with a rollback in between. Each build leads the other and sends it a snapshot.
- *
- * <p>The old build is {@code -Dold.build=DIRECTORY}, which must have another version. The new members run as
- * {@link ServerCommand#NEXT_MAIN}, for which {@code protect} is a command of a new log format. The cluster must reject
- * it while an old member remains and accept it afterwards. From then on, the old build must refuse to start.
+ * Upgrades three members from {@code -Dold.build=DIRECTORY}, rolls them back, replaces one, and upgrades them again. Each
+ * build leads the other and sends it a snapshot. Clients of both builds run throughout, and no request may fail.
  */
 @Tag("soak")
 class UpgradeIT {
@@ -44,45 +37,49 @@ class UpgradeIT {
     /** The client's default. On two cores, moving the leadership to a JVM that has just started can take over 2 s. */
     private static final Duration DEADLINE = Duration.ofSeconds(10);
 
+    private static final int LOG_FORMAT = 8;
     private static final int VALUE_BYTES = 1_500;
     private static final int CALLS_PER_SECOND = 200;
     private static final int PUTS_BETWEEN_STEPS = 300;
-
-    /** Builds before 0.2 exit with the code of SIGTERM. */
-    private static final Set<Integer> EXIT_CODES = Set.of(0, 128 + 15);
 
     private final Map<Member, ServerCommand> oldCommands = new HashMap<>();
     private final Map<Member, ServerCommand> newCommands = new HashMap<>();
 
     @Test
     void an_upgrade_and_its_rollback_fail_no_request() throws Exception {
-        upgrade(ClusterSpec.named("upgrade"), List.of());
+        upgrade(ClusterSpec.named("upgrade"), LOG_FORMAT);
     }
 
-    /** The first new member has a setting that no longer has an effect. */
     @Test
     void a_secured_upgrade_and_its_rollback_fail_no_request() throws Exception {
-        upgrade(ClusterSpec.named("upgrade-secured").secured(), List.of("--security.tls-provider=jdk"));
+        upgrade(ClusterSpec.named("upgrade-secured").secured(), LOG_FORMAT);
     }
 
-    private void upgrade(ClusterSpec spec, List<String> argumentsOfFirst) throws IOException, InterruptedException {
-        Distribution old = Scenario.oldBuild()
-                .orElseThrow(() ->
-                        new AssertionError("-Dold.build must name the previous release; ./check faults builds it"));
+    @Test
+    void a_cluster_on_log_format_4_is_raised_by_its_first_new_leader_and_still_rolls_back() throws Exception {
+        try (var _ = RecordedDisks.awaitTurn()) {
+            upgrade(RecordedDisks.onFormat4(ClusterSpec.named(RecordedDisks.CLUSTER)), 4);
+        }
+    }
+
+    private void upgrade(ClusterSpec spec, int oldFormat) throws IOException, InterruptedException {
+        Distribution old = Scenario.requireOldBuild();
         spec.productionJvm("512m").setting("raft.log-segment-bytes", "8MiB").setting("raft.log-preserved-entries", "0");
         // No process lives long enough to repay the work of the optimizing compiler.
         spec.jvm("-XX:TieredStopAtLevel=1");
+        Duration deadline = Scenario.clientDeadline(DEADLINE);
         try (LocalCluster cluster = LocalCluster.prepare(spec)) {
             for (Member member : cluster.members()) {
                 ServerCommand own = member.command();
                 oldCommands.put(member, old.command(own));
-                newCommands.put(member, own.running(ServerCommand.NEXT_MAIN));
+                newCommands.put(member, own);
                 member.startNextAs(oldBuild(member)).start();
             }
             cluster.awaitServing(TIMEOUT);
             try (KvClient operator = Clients.open(cluster.endpoints(), "operator");
-                    ApplicationTraffic traffic =
-                            new ApplicationTraffic(cluster, CALLS_PER_SECOND, Scenario.clientDeadline(DEADLINE))) {
+                    ApplicationTraffic traffic = new ApplicationTraffic(cluster, CALLS_PER_SECOND, deadline);
+                    WriterProcess oldClient = WriterProcess.startApplication(
+                            "old-client", cluster, old.classPath(), deadline, Identity.user())) {
                 Load.concurrent(
                                 64,
                                 KEYS,
@@ -91,36 +88,42 @@ class UpgradeIT {
                         .requireNoFailure();
 
                 Member first = cluster.follower();
-                newCommands.put(first, newBuild(first).with(argumentsOfFirst.toArray(String[]::new)));
                 String oldVersion = status(first).getVersion();
-                Scenario.restartAs(cluster, first, newBuild(first), EXIT_CODES);
+                Scenario.restartAs(cluster, first, newBuild(first));
                 assertThat(status(first).getVersion())
                         .as("the version after the upgrade from old.build")
                         .isNotEqualTo(oldVersion);
                 traffic.awaitPuts(PUTS_BETWEEN_STEPS);
                 wipeAndAwaitSnapshot(cluster, first);
 
+                RecordedDisks.awaitLogFormat(cluster, oldFormat);
                 operator.admin().change(MembershipChange.moveLeader(first.id()));
                 cluster.awaitServing(TIMEOUT);
+                RecordedDisks.awaitLogFormat(cluster, LOG_FORMAT);
                 traffic.awaitPuts(PUTS_BETWEEN_STEPS);
-                assertThatThrownBy(() -> operator.admin().protect(KeyRange.prefix("rejected/")))
-                        .isInstanceOf(ProtocolMismatchException.class)
-                        .hasMessageContaining("upgrade the others first");
                 wipeAndAwaitSnapshot(cluster, cluster.follower());
+                restartAll(cluster, newCommands, traffic);
 
-                Scenario.restartAs(cluster, first, oldBuild(first), EXIT_CODES);
-                for (Member member : cluster.members()) {
-                    Scenario.restartAs(cluster, member, newBuild(member), EXIT_CODES);
-                    traffic.awaitPuts(PUTS_BETWEEN_STEPS);
-                }
-                await("the leader to learn that all members read the new format")
-                        .ignoreException(ProtocolMismatchException.class)
-                        .until(() -> operator.admin().protect(KeyRange.prefix("accepted/")));
-                traffic.awaitPuts(PUTS_BETWEEN_STEPS);
-                assertOldBuildRefusesToStart(cluster, cluster.follower());
+                restartAll(cluster, oldCommands, traffic);
+                // The other two keep files of the new build, which name the former members.
+                wipeAndAwaitSnapshot(cluster, cluster.follower());
+                restartAll(cluster, newCommands, traffic);
 
+                oldClient.stopAndVerify();
                 traffic.stopAndVerify();
                 cluster.awaitSameState(TIMEOUT);
+            }
+        }
+    }
+
+    /** Restarts the members that run another build, one at a time. */
+    private static void restartAll(
+            LocalCluster cluster, Map<Member, ServerCommand> commands, ApplicationTraffic traffic) {
+        for (Member member : cluster.members()) {
+            ServerCommand next = requireNonNull(commands.get(member));
+            if (!member.command().classPath().equals(next.classPath())) {
+                Scenario.restartAs(cluster, member, next);
+                traffic.awaitPuts(PUTS_BETWEEN_STEPS);
             }
         }
     }
@@ -137,21 +140,6 @@ class UpgradeIT {
 
     private static StatusResponse status(Member member) {
         return Poll.until(member.id() + " to report its status", TIMEOUT, member::status);
-    }
-
-    private void assertOldBuildRefusesToStart(LocalCluster cluster, Member member) {
-        member.process().terminate();
-        member.process().awaitExit(TIMEOUT);
-        int logStart = member.process().log().length();
-        member.startNextAs(oldBuild(member)).start();
-
-        assertThat(member.process().awaitExit(TIMEOUT).orElse(0))
-                .as("the old build's exit code")
-                .isNotZero();
-        assertThat(member.process().log().substring(logStart)).containsPattern("has format.*but this build reads");
-
-        member.startNextAs(newBuild(member)).start();
-        cluster.awaitServing(member, TIMEOUT);
     }
 
     private ServerCommand oldBuild(Member member) {

@@ -29,9 +29,6 @@ public record ServerCommand(String mainClass, List<String> jvmFlags, List<String
     /** Its twin that reads one more log format, as the next version may, in the server's test sources. */
     public static final String NEXT_MAIN = "io.ratiskv.server.testing.NextServerMain";
 
-    /** Its twin that reads only the oldest log format, as the version before, in the server's test sources. */
-    public static final String PREVIOUS_MAIN = "io.ratiskv.server.testing.PreviousServerMain";
-
     public ServerCommand {
         jvmFlags = List.copyOf(jvmFlags);
         arguments = List.copyOf(arguments);

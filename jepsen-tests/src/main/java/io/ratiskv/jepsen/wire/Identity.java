@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,11 @@ public final class Identity {
 
     public static Path memberIn(Path directory) {
         return directory.resolve("member");
+    }
+
+    /** Returns the directory of the user's certificate, if the members have certificates. */
+    public static Optional<Path> user() {
+        return Optional.ofNullable(System.getProperty(PROPERTY)).map(Path::of).map(Identity::userIn);
     }
 
     /** Returns the flags that give a child process the same identity. */
