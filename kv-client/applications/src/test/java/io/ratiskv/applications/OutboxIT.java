@@ -22,10 +22,12 @@ import io.ratiskv.client.Message;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.QueuedMessage;
 import io.ratiskv.client.ReceivedMessage;
+import io.ratiskv.client.recipes.JdbcInbox;
 import io.ratiskv.spring.KvAutoConfiguration;
 import io.ratiskv.spring.KvListener;
 import io.ratiskv.spring.KvOutbox;
 import io.ratiskv.spring.KvSyncAutoConfiguration;
+import io.ratiskv.spring.KvTemplate;
 import io.ratiskv.spring.KvTransactional;
 import io.ratiskv.sync.JobStatus;
 import io.ratiskv.sync.RunningJob;
@@ -40,6 +42,7 @@ import jakarta.persistence.PostUpdate;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -81,6 +84,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.dao.QueryTimeoutException;
 import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -160,6 +164,27 @@ class OutboxIT extends SharedCluster {
         @KvTransactional
         public void run(Runnable work) {
             work.run();
+        }
+    }
+
+    /** Handles each message once, and passes it on to the queue that its body names. */
+    static class Forwarder {
+        static final JdbcInbox INBOX = JdbcInbox.inTable("inbox");
+
+        private final DataSource source;
+        private final KvOutbox outbox;
+
+        Forwarder(DataSource source, KvOutbox outbox) {
+            this.source = source;
+            this.outbox = outbox;
+        }
+
+        @KvListener(queue = "forwards", declare = true)
+        @Transactional
+        public void forward(ReceivedMessage message) throws SQLException {
+            if (INBOX.receive(DataSourceUtils.getConnection(source), message)) {
+                outbox.send(Message.to(message.bodyText()), "forwarded");
+            }
         }
     }
 
@@ -436,6 +461,19 @@ class OutboxIT extends SharedCluster {
             });
 
             awaitMessages(List.of("first", "second"));
+        }
+    }
+
+    @Test
+    void a_transactional_listener_with_an_inbox_may_send_through_the_outbox() throws Exception {
+        try (ConfigurableApplicationContext application =
+                        run(new Class<?>[] {Shop.class, Forwarder.class}, "forwarder", postgresUrl("forwarder"));
+                Connection connection = application.getBean(DataSource.class).getConnection()) {
+            Forwarder.INBOX.createTable(connection);
+
+            application.getBean(KvTemplate.class).send("forwards", queue);
+
+            awaitMessages(List.of("forwarded"));
         }
     }
 
