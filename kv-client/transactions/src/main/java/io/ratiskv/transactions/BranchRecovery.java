@@ -150,7 +150,7 @@ final class BranchRecovery {
 
     private History history() {
         if (history == null) {
-            history = Gaps.history(store);
+            history = store.admin().history();
         }
         return history;
     }

@@ -390,7 +390,7 @@ final class Coordinator implements AutoCloseable {
     /** A restore can bring back this process's key, and lose an abort that was recorded after its lease had expired. */
     private void checkNotRestored(TransactionId id) {
         try {
-            if (names.isCurrent(id) || Gaps.after(Gaps.history(store), id).isEmpty()) {
+            if (names.isCurrent(id) || Gaps.after(store.admin().history(), id).isEmpty()) {
                 return;
             }
         } catch (KvException e) {

@@ -7,7 +7,6 @@ import io.ratiskv.client.Op;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
-import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,15 +20,6 @@ import java.util.Optional;
  */
 final class Gaps {
     private Gaps() {}
-
-    static History history(KvClient store) {
-        try {
-            return store.admin().history();
-        } catch (UnsupportedOperationException e) {
-            Transactions.LOG.log(Level.DEBUG, "this implementation of the client reports no restores", e);
-            return History.UNKNOWN;
-        }
-    }
 
     /** Returns the first gap since the transaction's root got its lease; empty if no decision can have been lost. */
     static Optional<Gap> after(History history, TransactionId id) {
@@ -47,7 +37,7 @@ final class Gaps {
     static Optional<TxnResult> presume(KvClient store, Keys keys, TransactionId id, Txn request) {
         Range root = Range.key(keys.process(id.process()));
         long revision = store.range(root).revision();
-        if (after(history(store), id).isPresent()) {
+        if (after(store.admin().history(), id).isPresent()) {
             return Optional.empty();
         }
         // A restore compacts all revisions, so this read fails the request in any later history.

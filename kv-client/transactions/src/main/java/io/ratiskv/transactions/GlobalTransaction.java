@@ -45,15 +45,6 @@ public interface GlobalTransaction extends Transaction {
     void rollBack(String reason);
 
     /**
-     * Has no effect.
-     *
-     * @deprecated Remove the call. Every commit waits until the databases of all services have committed, at most until
-     *     the transaction's deadline.
-     */
-    @Deprecated(since = "0.4")
-    default void awaitAll() {}
-
-    /**
      * Registers a callback for the outcome of the whole transaction. Callbacks run once, in the order of registration
      * and outside the transaction; an exception is logged. They are held in memory, so work that must survive a crash
      * needs a {@linkplain #send message} instead.
@@ -64,9 +55,7 @@ public interface GlobalTransaction extends Transaction {
      * @param callback receives {@link TransactionOutcome#UNDECIDED} if this process cannot determine the outcome
      * @throws IllegalStateException if the block has ended
      */
-    default void afterCompletion(Consumer<TransactionOutcome> callback) {
-        throw new UnsupportedOperationException("afterCompletion");
-    }
+    void afterCompletion(Consumer<TransactionOutcome> callback);
 
     /**
      * Registers a callback like {@link #afterCompletion}, but runs it only after a commit. If the outcome is unknown, a

@@ -1,9 +1,11 @@
 package io.ratiskv.transactions;
 
+import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Transaction;
 import io.ratiskv.client.internal.local.ForwardingTransaction;
 import io.ratiskv.transactions.RemoteCalls.Context;
+import io.ratiskv.transactions.internal.ThreadTransactions;
 import io.ratiskv.transactions.internal.deferred.Branch;
 import io.ratiskv.transactions.internal.deferred.LocalScopes;
 import io.ratiskv.transactions.internal.jdbc.Participant;
@@ -27,7 +29,9 @@ import org.jspecify.annotations.Nullable;
  * Holds the state of the transaction that a thread is running: its branches in this process, its calls to other
  * services, and its work in the store.
  */
-final class OpenTransaction extends ForwardingTransaction implements GlobalTransaction, LocalScopes, TransactionParts {
+final class OpenTransaction extends ForwardingTransaction
+        implements GlobalTransaction, LocalScopes, TransactionParts, ThreadTransactions.Running {
+    private final KvClient client;
     private final Context context;
     private final @Nullable StoreWork store;
     private final RemoteCalls calls;
@@ -48,12 +52,19 @@ final class OpenTransaction extends ForwardingTransaction implements GlobalTrans
      * @param store null in a service that was called
      * @param numbers supplies the numbers of branches
      */
-    OpenTransaction(Context context, @Nullable StoreWork store, Supplier<TransactionId> numbers) {
+    OpenTransaction(KvClient client, Context context, @Nullable StoreWork store, Supplier<TransactionId> numbers) {
+        this.client = client;
         this.numbers = numbers;
         this.context = context;
         this.store = store;
         this.calls = new RemoteCalls(context);
         this.callbacks = new Callbacks(context.id());
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
+    public boolean usesClient(Object other) {
+        return client == other;
     }
 
     Context context() {

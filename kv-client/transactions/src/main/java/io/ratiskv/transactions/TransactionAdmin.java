@@ -24,14 +24,6 @@ import java.util.Optional;
  * {@link TransactionRecovery}.
  */
 public final class TransactionAdmin {
-    /**
-     * The number of entries at which releases before 0.5 cut off {@link #unfinished}.
-     *
-     * @deprecated The list is complete.
-     */
-    @Deprecated(since = "0.5")
-    public static final int ENTRIES_MAX = 1_000;
-
     private final Kv store;
     private final Keys keys;
 
@@ -159,7 +151,7 @@ public final class TransactionAdmin {
      */
     public static boolean precedesGap(KvClient store, String id) {
         TransactionId transaction = TransactionId.parse(id);
-        return Gaps.after(Gaps.history(store), transaction).isPresent();
+        return Gaps.after(store.admin().history(), transaction).isPresent();
     }
 
     private static Unfinished damaged(KeyValue entry) {

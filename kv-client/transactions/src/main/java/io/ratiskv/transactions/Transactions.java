@@ -5,6 +5,7 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.internal.kv.LinearizableReads;
 import io.ratiskv.transactions.RemoteCalls.Context;
+import io.ratiskv.transactions.internal.ThreadTransactions;
 import io.ratiskv.transactions.internal.database.Database;
 import io.ratiskv.transactions.internal.deferred.Branch;
 import io.ratiskv.transactions.internal.jdbc.BranchDataSource;
@@ -64,6 +65,9 @@ public final class Transactions implements AutoCloseable {
 
     private static final Pattern TABLE_NAME = Pattern.compile("([A-Za-z_]\\w{0,62}\\.)?[A-Za-z_]\\w{0,62}");
 
+    /** As the application has passed it. */
+    private final KvClient client;
+
     private final KvClient store;
     private final Keys keys;
     private final ServiceGroup group;
@@ -100,6 +104,7 @@ public final class Transactions implements AutoCloseable {
     }
 
     Transactions(KvClient client, Namespace namespace, String group, TransactionMetrics metrics, Timing timing) {
+        this.client = client;
         this.store = LinearizableReads.of(client);
         this.group = new ServiceGroup(store, namespace, group);
         this.keys = new Keys(namespace);
@@ -330,13 +335,14 @@ public final class Transactions implements AutoCloseable {
 
     /** Starts a transaction, which {@link #commit} or {@link #rollBack} must end. */
     OpenTransaction open(Duration timeout) {
-        OpenTransaction t = new OpenTransaction(begin(timeout), new StoreWork(store), names::next);
+        OpenTransaction t = new OpenTransaction(client, begin(timeout), new StoreWork(store), names::next);
         maintenance.begun(t);
         return t;
     }
 
     void associate(@Nullable OpenTransaction t) {
         current.set(t);
+        ThreadTransactions.set(this, t);
     }
 
     /** Runs the last work of a transaction, and commits. */
@@ -441,7 +447,7 @@ public final class Transactions implements AutoCloseable {
         }
         checkNoLocalTransaction();
         String[] vote = new String[1];
-        OpenTransaction t = new OpenTransaction(context, null, names::next);
+        OpenTransaction t = new OpenTransaction(client, context, null, names::next);
         maintenance.begun(t);
         Demarcation demarcation = enter(t);
         try {
@@ -471,14 +477,13 @@ public final class Transactions implements AutoCloseable {
     private <T extends @Nullable Object, E extends Exception> T within(
             OpenTransaction t, Demarcation demarcation, TransactionWork<T, E> work, End end) throws E {
         boolean ended = false;
-        current.set(t);
+        associate(t);
         try {
-
             T result = work.call(t);
             t.returned(result);
             demarcation.beforeCompletion();
             demarcation.leave();
-            current.remove();
+            associate(null);
             t.calls().seal();
             end.end(t);
             ended = true;
@@ -493,7 +498,7 @@ public final class Transactions implements AutoCloseable {
             throw e;
         } finally {
             demarcation.leave();
-            current.remove();
+            associate(null);
             t.calls().seal();
             maintenance.ended(t);
             if (!ended) {

@@ -4,7 +4,7 @@ import io.ratiskv.transactions.saga.internal.records.SagaRecord;
 
 /** Translates the records of runners up to release 0.5, which mark a stopped saga only in the text of its error. */
 final class FormerSagas {
-    /** Those runners need this prefix in newer records too. No step name contains a space. */
+    /** Begins the error of every stopped saga. No step name contains a space. */
     static final String STOPPED = "stopped by ";
 
     private FormerSagas() {}

@@ -91,8 +91,8 @@ record PendingInputs(@Nullable Command command, @Nullable ByteString signal) {
      * As {@link Transitions#ran}. A command that arrived while the steps ran takes effect before the next stage, and
      * concerns only the steps that are still open. A stop lapses if there are none.
      */
-    SagaRecord ran(SagaRecord saga, Map<String, StepResult> results, boolean endless, long nowMillis, double chance) {
-        SagaRecord after = Transitions.ran(saga, results, endless, nowMillis, chance);
+    SagaRecord ran(SagaRecord saga, Map<String, StepResult> results, long nowMillis, double chance) {
+        SagaRecord after = Transitions.ran(saga, results, nowMillis, chance);
         return commandedOr(command == Command.STOP ? after : Transitions.recorded(saga, results), after, nowMillis);
     }
 

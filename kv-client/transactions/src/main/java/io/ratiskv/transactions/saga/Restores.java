@@ -40,18 +40,10 @@ final class Restores {
         if (last == null
                 || last.historyChanges() != changes
                 || last.history().id().isEmpty()) {
-            last = new Known(changes, ask());
+            last = new Known(changes, db.admin().history());
             known = last;
         }
         return last.history();
-    }
-
-    private History ask() {
-        try {
-            return db.admin().history();
-        } catch (UnsupportedOperationException applicationsOwnClient) {
-            return History.UNKNOWN;
-        }
     }
 
     /**
@@ -78,7 +70,7 @@ final class Restores {
         if (last != null && last.historyId().equals(historyId)) {
             return Optional.of(last.millis());
         }
-        if (ask().acceptance() != History.Acceptance.ACCEPTED) {
+        if (db.admin().history().acceptance() != History.Acceptance.ACCEPTED) {
             return Optional.empty();
         }
         String prefix = historyId + " ";

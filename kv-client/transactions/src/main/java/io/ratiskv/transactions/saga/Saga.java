@@ -3,8 +3,6 @@ package io.ratiskv.transactions.saga;
 import io.ratiskv.client.Codec;
 import io.ratiskv.transactions.saga.internal.records.StageRecord;
 import java.util.List;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The definition of a saga: a sequence of steps in several services that either all complete, or are undone
@@ -15,12 +13,14 @@ import org.jspecify.annotations.Nullable;
  *         .step("stock", s -> stock.take(s.key(), s.input())).undo(s -> stock.giveBack(s.key()))
  *         .pivot("pay", s -> s.reply(bank.charge(s.key(), s.input()))).undo(s -> bank.cancel(s.key()))
  *         .step("ship", s -> shop.ship(s.key(), s.answer("pay")))
- *         .endlessRetries(true)
  *         .build();
  * }</pre>
  *
- * <p>Up to and including the pivot, a refusal undoes the saga. After the pivot, every step must eventually
- * complete. A running saga always follows the definition of the version with which it was started. If the steps change,
+ * <p>Up to and including the pivot, a refusal undoes the saga. Undos and the steps after the pivot must eventually
+ * complete. After its timeout, such a step makes the saga stuck, but is still attempted at least once a minute, until it
+ * succeeds, refuses, or {@link Sagas#stop} is called.
+ *
+ * <p>A running saga always follows the definition of the version with which it was started. If the steps change,
  * define a new version, and keep running the old one alongside it until {@link Sagas#census} counts no unfinished saga
  * of the old version.
  *
@@ -32,15 +32,13 @@ public final class Saga<T> {
     private final Codec<T> input;
     private final List<Stage<T>> stages;
     private final List<StageRecord> records;
-    private final @Nullable Boolean endlessRetries;
 
-    Saga(String name, int version, Codec<T> input, List<Stage<T>> stages, @Nullable Boolean endlessRetries) {
+    Saga(String name, int version, Codec<T> input, List<Stage<T>> stages) {
         this.name = name;
         this.version = version;
         this.input = input;
         this.stages = List.copyOf(stages);
         this.records = stages.stream().map(Stage::record).toList();
-        this.endlessRetries = endlessRetries;
     }
 
     /**
@@ -62,16 +60,6 @@ public final class Saga<T> {
     /** Returns the version of the definition. */
     public int version() {
         return version;
-    }
-
-    /** Returns the choice of {@link SagaBuilder#endlessRetries}; empty if none was made, which means false. */
-    public Optional<Boolean> endlessRetries() {
-        return Optional.ofNullable(endlessRetries);
-    }
-
-    /** Returns a copy of this definition with the given choice of {@link SagaBuilder#endlessRetries}. */
-    public Saga<T> withEndlessRetries(boolean endless) {
-        return new Saga<>(name, version, input, stages, endless);
     }
 
     Codec<T> input() {

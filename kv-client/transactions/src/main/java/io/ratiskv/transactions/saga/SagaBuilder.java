@@ -36,7 +36,6 @@ public final class SagaBuilder<T> {
     private final Codec<T> input;
     private final List<List<Draft<T>>> stages = new ArrayList<>();
     private Side side = Side.BEFORE_PIVOT;
-    private @Nullable Boolean endlessRetries;
 
     SagaBuilder(String name, int version, Codec<T> input) {
         this.name = Names.checked("saga.name", name);
@@ -101,14 +100,17 @@ public final class SagaBuilder<T> {
     }
 
     /**
-     * Chooses whether an undo, or a step after the pivot, is still retried after its timeout. The saga is then reported
-     * as stuck, but makes an attempt at least once a minute, and continues when one succeeds. Refusals and other
-     * failures that are never retried still wait for an operator, and {@link Sagas#stop} stops the attempts.
+     * Has no effect: undos and the steps after the pivot are always retried beyond their timeout.
      *
-     * <p>The default is false. The choice of the runner applies, so changing it needs no new version.
+     * @throws InvalidArgumentException if the argument is false
      */
     public SagaBuilder<T> endlessRetries(boolean endless) {
-        endlessRetries = endless;
+        if (!endless) {
+            throw new InvalidArgumentException(
+                    "endlessRetries",
+                    "cannot be false, because undos and the steps after the pivot are always retried. Remove the call."
+                            + " To end the attempts, throw StepRefusedException in the step, or run 'kvctl saga stop'");
+        }
         return this;
     }
 
@@ -162,7 +164,7 @@ public final class SagaBuilder<T> {
             built.add(new Stage<>(
                     drafts.get(0).side, drafts.stream().map(Draft::built).toList()));
         }
-        return new Saga<>(name, version, input, built, endlessRetries);
+        return new Saga<>(name, version, input, built);
     }
 
     private void check(Draft<T> draft, Set<String> names) {

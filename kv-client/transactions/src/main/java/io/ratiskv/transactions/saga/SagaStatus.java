@@ -73,7 +73,7 @@ public record SagaStatus(
         UNDOING,
         /**
          * It waits for an operator to call {@link Sagas#retry}, {@link Sagas#skip} or {@link Sagas#compensate}. If
-         * {@link SagaStatus#due} is present, {@linkplain SagaBuilder#endlessRetries its attempts continue} meanwhile.
+         * {@link SagaStatus#due} is present, its attempts continue meanwhile.
          */
         STUCK,
         /** All steps have completed. */

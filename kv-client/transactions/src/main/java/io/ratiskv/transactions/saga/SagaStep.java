@@ -38,12 +38,8 @@ public interface SagaStep<T> {
      * Returns, in an undo, whether the commit that records its step was applied, including everything that the step
      * passed to {@link #write}. If not, none of those writes was or will be applied, but the step's calls to other
      * services may have taken effect. In the step itself, the result is always false.
-     *
-     * @throws UnsupportedOperationException if this is an application's implementation that does not override it
      */
-    default boolean stepCommitted() {
-        throw new UnsupportedOperationException("stepCommitted");
-    }
+    boolean stepCommitted();
 
     /**
      * Sets the result of this step. Later steps, the undo and callers that await the saga can read it.

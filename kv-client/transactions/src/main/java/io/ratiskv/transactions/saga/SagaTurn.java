@@ -227,7 +227,6 @@ final class SagaTurn<T> {
         if (Transitions.recorded(record, stage.results()).getSerializedSize() > Names.RECORD_BYTES_MAX) {
             stage.tooLarge("input and answers have more than " + Names.RECORD_BYTES_MAX + " bytes together");
         }
-        boolean endless = saga.endlessRetries().orElse(false);
         double chance = ThreadLocalRandom.current().nextDouble();
         // Each repetition fails at least one more step, whose writes are then left out.
         while (true) {
@@ -235,7 +234,7 @@ final class SagaTurn<T> {
                 return commit(
                         record,
                         PendingInputs.NONE,
-                        inputs -> inputs.ran(record, stage.results(), endless, now(), chance),
+                        inputs -> inputs.ran(record, stage.results(), now(), chance),
                         stage::writeIn);
             } catch (StepWriteException failure) {
                 stage.failed(failure);
@@ -352,7 +351,8 @@ final class SagaTurn<T> {
                 && after.getPhase() != Phase.UNDONE) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    () -> "saga " + id + " is not compensated: a runner of release 0.2 reached the pivot first");
+                    () -> "saga " + id
+                            + " is not compensated: it had reached its pivot before a runner read the command");
         }
         if (before.getPhase() != after.getPhase()) {
             metrics.phaseReached(saga.name(), saga.version(), SagaStatus.phase(after));

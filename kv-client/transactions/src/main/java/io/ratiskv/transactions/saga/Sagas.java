@@ -26,6 +26,7 @@ import io.ratiskv.transactions.GlobalTransaction;
 import io.ratiskv.transactions.Namespace;
 import io.ratiskv.transactions.Transactions;
 import io.ratiskv.transactions.internal.DaemonThreads;
+import io.ratiskv.transactions.internal.ThreadTransactions;
 import io.ratiskv.transactions.saga.internal.records.Command;
 import io.ratiskv.transactions.saga.internal.records.Phase;
 import io.ratiskv.transactions.saga.internal.records.SagaRecord;
@@ -51,8 +52,10 @@ import java.util.stream.Stream;
  * Starts and runs sagas, and lets operators resolve those that are stuck. Create one instance for each process; it is
  * thread-safe. A process that only starts or awaits sagas need not run them.
  *
- * <p>Starts, signals and commands commit at once, even inside a transaction that later rolls back. {@link #startIn} and
- * {@link #joining} prevent that.
+ * <p>Inside a global transaction, {@link #start(Saga, String, Object) start} takes part in it, like {@link #startIn}.
+ * Signals and commands would survive its rollback, so they throw {@link IllegalStateException} before any effect. So
+ * does a start in a called service, or in a transaction whose {@link Transactions} has another client than this
+ * instance. See {@link #separately} and {@link #joining}.
  *
  * <p>Methods that take a saga's ID throw {@link UnknownSagaException} if there is no such saga. If the store rejects a
  * request or is unavailable, they throw its {@link io.ratiskv.client.KvException}.
@@ -60,6 +63,8 @@ import java.util.stream.Stream;
 public final class Sagas implements AutoCloseable {
     /** The default number of sagas of one definition that a process runs concurrently. */
     public static final int PARALLEL = 32;
+
+    private static final String START = "Sagas.start";
 
     private static final Duration CLEANUP_INTERVAL = Duration.ofMinutes(10);
 
@@ -83,12 +88,12 @@ public final class Sagas implements AutoCloseable {
     private final Consumer<String> checkDualWrite;
 
     /** Bounded by the open transactions. */
-    private final Set<Uncommitted> uncommitted = ConcurrentHashMap.newKeySet();
+    private final Set<Uncommitted> uncommitted;
 
     private record Uncommitted(String transaction, String saga) {}
 
-    private Sagas(KvClient db, Namespace namespace, SagaMetrics metrics, Clock clock) {
-        this.db = db;
+    private Sagas(KvClient client, Namespace namespace, SagaMetrics metrics, Clock clock) {
+        this.db = LinearizableReads.of(client);
         this.keys = new SagaKeys(requireNonNull(namespace, "namespace"));
         this.metrics = new GuardedSagaMetrics(requireNonNull(metrics, "metrics"));
         this.clock = clock;
@@ -98,8 +103,11 @@ public final class Sagas implements AutoCloseable {
         this.restores = new Restores(db);
         this.inputs = new SagaInputs(db, keys, queues, restores, clock);
         this.maintenance = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("sagas-upkeep"));
-        this.joined = Optional::empty;
-        this.checkDualWrite = method -> {};
+        this.uncommitted = ConcurrentHashMap.newKeySet();
+        this.joined = () -> ThreadTransactions.innermost()
+                .filter(running -> running.usesClient(client))
+                .map(GlobalTransaction.class::cast);
+        this.checkDualWrite = Sagas::refuseInTransaction;
     }
 
     private Sagas(Sagas shared, Supplier<Optional<GlobalTransaction>> joined, Consumer<String> checkDualWrite) {
@@ -113,6 +121,7 @@ public final class Sagas implements AutoCloseable {
         this.restores = shared.restores;
         this.inputs = shared.inputs;
         this.maintenance = shared.maintenance;
+        this.uncommitted = shared.uncommitted;
         this.joined = requireNonNull(joined, "joined");
         this.checkDualWrite = requireNonNull(checkDualWrite, "checkDualWrite");
     }
@@ -137,26 +146,29 @@ public final class Sagas implements AutoCloseable {
 
     /** Like {@link #of(KvClient, Namespace)}, and reports to the given metrics. */
     public static Sagas of(KvClient db, Namespace namespace, SagaMetrics metrics) {
-        return new Sagas(LinearizableReads.of(requireNonNull(db, "db")), namespace, metrics, Clock.systemUTC());
+        return new Sagas(requireNonNull(db, "db"), namespace, metrics, Clock.systemUTC());
     }
 
     /**
-     * Returns a view whose {@link #start(Saga, String, Object) start} takes part in the calling thread's global
-     * transaction, if there is one, like {@link #startIn}. Inside such a transaction, signals and commands throw
-     * {@link IllegalStateException} before any effect, and so does a start in a called service.
-     *
-     * <p>A view shares the runners of this instance, and closing either closes both.
+     * Returns a view whose {@link #start(Saga, String, Object) start} takes part in the given instance's transactions,
+     * even if that has another client. A view shares the runners of this instance, and closing either closes both.
      *
      * @param transactions must use the same cluster as this instance
      */
     public Sagas joining(Transactions transactions) {
-        return guardedBy(transactions::current, method -> {
-            if (transactions.current().isPresent()) {
-                throw new IllegalStateException(method + " is refused and has changed nothing, because it would survive"
-                        + " the rollback of the current transaction. Do it after the commit, or call separately() first"
-                        + " if a separate commit is intended.");
-            }
-        });
+        return guardedBy(transactions::current, Sagas::refuseInTransaction);
+    }
+
+    private static void refuseInTransaction(String method) {
+        if (ThreadTransactions.innermost().isPresent()) {
+            throw new IllegalStateException(method + " is refused and has changed nothing, because it would survive"
+                    + " the rollback of the current transaction. Do it after the commit, or call separately() first"
+                    + " if a separate commit is intended."
+                    + (method.equals(START)
+                            ? " To take part instead, give Sagas and Transactions the same client, or call"
+                                    + " joining(transactions) first if their clients use the same cluster."
+                            : ""));
+        }
     }
 
     /** Returns a view whose starts, signals and commands commit at once, regardless of the caller's transaction. */
@@ -165,7 +177,7 @@ public final class Sagas implements AutoCloseable {
     }
 
     /**
-     * Returns a view like that of {@link #joining}, for a framework that has transactions of its own.
+     * Returns a view for a framework that has transactions of its own.
      *
      * @param joined supplies the transaction in which a start on the calling thread takes part
      * @param checkDualWrite receives the name of each method that is about to commit on its own, and may throw
@@ -234,7 +246,7 @@ public final class Sagas implements AutoCloseable {
             }
             return handle;
         }
-        checkDualWrite.accept("Sagas.start");
+        checkDualWrite.accept(START);
         SagaRecord record = begun(saga, Names.checkedId(id), input);
         queues.ensure(keys.queue(saga));
         Txn start = Txn.when(Compare.absent(keys.record(id)))
@@ -316,7 +328,7 @@ public final class Sagas implements AutoCloseable {
     /**
      * Returns the current status of a saga.
      *
-     * @throws IllegalStateException if its start has {@linkplain #joining joined} the caller's open transaction
+     * @throws IllegalStateException if its start has joined the caller's open transaction
      */
     public SagaStatus status(String id) {
         checkCommitted(id);
@@ -329,7 +341,7 @@ public final class Sagas implements AutoCloseable {
      * Waits until the saga has finished, is stuck without a pending signal or command, or the timeout has expired.
      * Check {@link SagaStatus#phase} to find out which. The saga continues whether or not a caller waits for it.
      *
-     * @throws IllegalStateException if its start has {@linkplain #joining joined} the caller's open transaction
+     * @throws IllegalStateException if its start has joined the caller's open transaction
      */
     public SagaStatus await(String id, Duration timeout) throws InterruptedException {
         checkCommitted(id);
@@ -427,9 +439,9 @@ public final class Sagas implements AutoCloseable {
     }
 
     /**
-     * Stops the {@linkplain SagaBuilder#endlessRetries attempts} of a stuck saga, so that an operator can do the work
-     * of its failed steps. From then on, only {@link #retry}, {@link #skip} and {@link #compensate} resume it. An
-     * attempt that is running ends first, and the saga continues if that succeeds: {@link #await} shows which happened.
+     * Stops the attempts of a stuck saga, so that an operator can do the work of its failed steps. From then on, only
+     * {@link #retry}, {@link #skip} and {@link #compensate} resume it. An attempt that is running ends first, and the
+     * saga continues if that succeeds: {@link #await} shows which happened.
      *
      * @throws SagaPhaseException if the saga is not stuck, or another command is pending
      */

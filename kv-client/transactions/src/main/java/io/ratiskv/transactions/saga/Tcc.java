@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * Saga<Transfer> transfer = Tcc.named("transfer", 1, Transfer.CODEC)
  *         .participant("from", s -> a.hold(s.key(), s.input()), s -> a.take(s.key()), s -> a.free(s.key()))
  *         .participant("to", s -> b.expect(s.key(), s.input()), s -> b.add(s.key()), s -> b.forget(s.key()))
- *         .endlessRetries(true)
  *         .build();
  * }</pre>
  *
@@ -71,7 +70,7 @@ public final class Tcc<T> {
         return this;
     }
 
-    /** Chooses endless retries of confirmations and cancellations; see {@link SagaBuilder#endlessRetries}. */
+    /** Has no effect; see {@link SagaBuilder#endlessRetries}. */
     public Tcc<T> endlessRetries(boolean endless) {
         builder.endlessRetries(endless);
         return this;

@@ -207,17 +207,15 @@ final class Transitions {
     /**
      * The transition after the open steps of the current stage have run once.
      *
-     * @param endless whether the definition has chosen endless retries
      * @param chance a random number from 0 to 1, for the jitter of the backoff
      */
-    static SagaRecord ran(
-            SagaRecord saga, Map<String, StepResult> results, boolean endless, long nowMillis, double chance) {
+    static SagaRecord ran(SagaRecord saga, Map<String, StepResult> results, long nowMillis, double chance) {
         boolean isUnanswered = worst(results)
                 .filter(worst -> worst.getValue().kind() != Kind.REFUSED || saga.getFailures() > 0)
                 .isPresent();
         SagaRecord after = recorded(isUnanswered ? unanswered(saga) : saga, results);
         return undoneAsLostRun(after, results, nowMillis)
-                .or(() -> worst(results).map(worst -> failed(after, worst, endless, nowMillis, chance)))
+                .or(() -> worst(results).map(worst -> failed(after, worst, nowMillis, chance)))
                 .orElseGet(() -> next(after, nowMillis));
     }
 
@@ -250,8 +248,7 @@ final class Transitions {
                         .build();
     }
 
-    private static SagaRecord failed(
-            SagaRecord saga, Entry<String, StepResult> worst, boolean endless, long nowMillis, double chance) {
+    private static SagaRecord failed(SagaRecord saga, Entry<String, StepResult> worst, long nowMillis, double chance) {
         Kind kind = worst.getValue().kind();
         boolean isLate = nowMillis >= endMillis(saga);
         // A call that hangs, or a slow parallel step, can use up the timeout in the first attempt.
@@ -267,7 +264,7 @@ final class Transitions {
             return waiting(saga, reason, isLate ? retryMillis : Math.min(retryMillis, endMillis(saga)));
         }
         if (isUndoing(saga) || isDecided(saga)) {
-            return isOver && endless ? waiting(stuck(saga, reason), reason, retryMillis) : stuck(saga, reason);
+            return isOver ? waiting(stuck(saga, reason), reason, retryMillis) : stuck(saga, reason);
         }
         boolean undoable = kind == Kind.REFUSED || (kind != Kind.CONTRADICTED && !isDeciding(saga));
         if (!undoable) {

@@ -11,7 +11,7 @@
  *
  * <p>Invariant: a saga that is running, being undone or retried while stuck has a turn that is delivered, ready or
  * delayed. Outdated delayed turns are recognized by their number, and {@code LostTurns} replaces a turn that an
- * operator or an older runner has removed.
+ * operator has removed.
  *
  * <p>Invariant: a saga that was in flight at a restore ({@code Restores}) begins an undo only if a service reports that
  * its lost run began one, or if an operator compensates it while it is stuck.

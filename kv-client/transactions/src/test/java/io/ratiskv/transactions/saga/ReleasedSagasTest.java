@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Sagas that a release left in the store continue, and runners of release 0.2 can continue those of this build. */
+/** Sagas that a release left in the store continue, and runners of the previous release can continue those of this build. */
 final class ReleasedSagasTest {
     private static final String FILE = "sagas.txt";
     private static final String QUEUE = "saga.order.1";
@@ -192,9 +192,9 @@ final class ReleasedSagasTest {
                         "undoing returns, committed: true, paid: false");
     }
 
-    /** A runner of release 0.2 takes an unknown field of a stage or step for a changed definition. */
+    /** A runner takes an unknown field of a stage or step for a changed definition. */
     @Test
-    void stages_and_steps_have_only_the_fields_that_release_0_2_knows() {
+    void stages_and_steps_have_only_the_fields_that_the_previous_release_knows() {
         assertThat(StageRecord.getDescriptor().getFields()).hasSize(2);
         assertThat(StepRecord.getDescriptor().getFields()).hasSize(6);
     }

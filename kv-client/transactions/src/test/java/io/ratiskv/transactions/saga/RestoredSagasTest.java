@@ -83,7 +83,6 @@ final class RestoredSagasTest {
                     }
                 })
                 .within(time)
-                .endlessRetries(true)
                 .build();
     }
 

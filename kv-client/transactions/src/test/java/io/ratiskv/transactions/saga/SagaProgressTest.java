@@ -226,7 +226,6 @@ final class SagaProgressTest {
                     throw new IllegalStateException("no answer");
                 })
                 .within(Duration.ofMillis(1))
-                .endlessRetries(true)
                 .build();
         SagaRunner runner = sagas.run(saga);
         assertThat(sagas.start(saga, "dropped", "").await(TIMEOUT).phase()).isEqualTo(Phase.STUCK);

@@ -48,7 +48,6 @@ final class SagasGuide {
                 .pivot("pay", s -> s.reply(bank.charge(s.key(), s.input().id())))
                 .undo(s -> bank.cancel(s.key()))
                 .step("ship", s -> shop.ship(s.key(), s.answer("pay")))
-                .endlessRetries(true)
                 .build();
 
         Sagas sagas = Sagas.of(db);
@@ -82,7 +81,6 @@ final class SagasGuide {
                             tx.send(Message.to("mails").body(s.id()));
                         }))
                 .harmless()
-                .endlessRetries(true)
                 .build();
         return trip;
     }
@@ -110,7 +108,6 @@ final class SagasGuide {
                         s -> from.confirm(s.key()),
                         s -> from.cancel(s.key()))
                 .participant("to", s -> to.hold(s.key(), s.input()), s -> to.confirm(s.key()), s -> to.cancel(s.key()))
-                .endlessRetries(true)
                 .build();
         return transfer;
     }

@@ -3,15 +3,20 @@ package io.ratiskv.transactions.saga;
 import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.Codec;
+import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.TooLargeException;
 import io.ratiskv.server.testing.EmbeddedMember;
+import io.ratiskv.transactions.JtaTransactions;
+import io.ratiskv.transactions.RolledBackException;
+import io.ratiskv.transactions.Transactions;
 import io.ratiskv.transactions.saga.SagaStatus.Phase;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,6 +89,86 @@ final class SagasTest {
         assertThat(end.phase()).isEqualTo(Phase.DONE);
         assertThat(end.answer("pay")).contains("receipt");
         assertThat(calls).containsExactly("receipt and shelf of apples");
+    }
+
+    @Test
+    void a_start_joins_the_threads_global_transaction_which_refuses_signals_and_commands() throws Exception {
+        Saga<String> saga = waiting("joined");
+        sagas.run(saga);
+        try (Transactions tx = Transactions.of(db, "shop")) {
+            assertThatThrownBy(() -> tx.run(t -> {
+                        sagas.start(saga, "joined-lost", "");
+                        sagas.separately().start(saga, "joined-separate", "");
+                        t.rollBack("on purpose");
+                    }))
+                    .isInstanceOf(RolledBackException.class);
+            tx.run(t -> {
+                sagas.start(saga, "joined-kept", "");
+                assertThatIllegalStateException()
+                        .isThrownBy(() -> sagas.status("joined-kept"))
+                        .withMessageContaining("starts only when the current transaction commits");
+                assertThatIllegalStateException()
+                        .isThrownBy(() -> sagas.signal("joined-separate", "approved", "Ann"))
+                        .withMessageContaining("separately()");
+                assertThatIllegalStateException().isThrownBy(() -> sagas.compensate("joined-separate"));
+            });
+        }
+
+        assertThatThrownBy(() -> sagas.status("joined-lost")).isInstanceOf(UnknownSagaException.class);
+        for (String id : List.of("joined-kept", "joined-separate")) {
+            assertThat(sagas.signal(id, "approved", "Bob")).isTrue();
+            assertThat(sagas.await(id, TIMEOUT).answer("approved")).contains("Bob");
+        }
+    }
+
+    @Test
+    void a_start_joins_a_resumed_jta_transaction_but_not_a_suspended_one() throws Exception {
+        Saga<String> saga = waiting("suspended");
+        try (Transactions tx = Transactions.of(db, "shop")) {
+            JtaTransactions jta = JtaTransactions.of(tx);
+            jta.begin();
+            var suspended = jta.suspend();
+            sagas.start(saga, "suspended-kept", "");
+            jta.resume(suspended);
+            sagas.start(saga, "suspended-lost", "");
+            jta.rollback();
+        }
+
+        assertThat(sagas.list().map(SagaStatus::id)).contains("suspended-kept").doesNotContain("suspended-lost");
+    }
+
+    @Test
+    void a_start_in_the_transaction_of_another_client_is_refused_unless_it_asks_to_join() {
+        Saga<String> saga = waiting("foreign");
+        try (KvClient other = KvClient.builder().endpoints(store.endpoint()).build();
+                Transactions tx = Transactions.of(other, "shop")) {
+            tx.run(t -> {
+                assertThatIllegalStateException()
+                        .isThrownBy(() -> sagas.start(saga, "foreign-refused", ""))
+                        .withMessageContaining("joining(transactions)");
+                sagas.joining(tx).start(saga, "foreign-joined", "");
+                assertThat(sagas.list().map(SagaStatus::id)).doesNotContain("foreign-joined");
+            });
+        }
+
+        assertThat(sagas.list().map(SagaStatus::id)).contains("foreign-joined").doesNotContain("foreign-refused");
+    }
+
+    private static Saga<String> waiting(String name) {
+        return Saga.named(name, 1, Codec.TEXT)
+                .signal("approved", Duration.ofDays(1))
+                .build();
+    }
+
+    @Test
+    void endless_retries_can_be_requested_but_not_disabled() {
+        SagaBuilder<String> saga = Saga.named("chosen", 1, Codec.TEXT).endlessRetries(true);
+        Tcc<String> tcc = Tcc.named("chosen", 1, Codec.TEXT).endlessRetries(true);
+
+        assertThatThrownBy(() -> saga.endlessRetries(false))
+                .isInstanceOf(InvalidArgumentException.class)
+                .hasMessageContainingAll("endlessRetries", "Remove the call");
+        assertThatThrownBy(() -> tcc.endlessRetries(false)).isInstanceOf(InvalidArgumentException.class);
     }
 
     @Test

@@ -200,7 +200,6 @@ final class StuckSagasTest {
                 .pivot("pay", step -> {})
                 .step("ship", ship)
                 .step("mail", step -> step.reply("sent"))
-                .endlessRetries(true)
                 .build();
         // The timeout of all attempts is that of the record, and that of each attempt is the runner's.
         Saga<String> hasty = Saga.named(id, 1, Codec.TEXT)

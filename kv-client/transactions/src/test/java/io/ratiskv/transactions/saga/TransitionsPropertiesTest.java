@@ -203,7 +203,7 @@ final class TransitionsPropertiesTest {
                     committed.add(step);
                 }
             });
-            write(process, inputs().ran(process.seen, process.results, true, nowMillis, 0.5));
+            write(process, inputs().ran(process.seen, process.results, nowMillis, 0.5));
         }
 
         private void write(Runner process, SagaRecord after) {

@@ -39,7 +39,7 @@ final class TransitionsTest {
     }
 
     private static SagaRecord ran(SagaRecord saga, Kind kind, long nowMillis) {
-        return Transitions.ran(saga, result(Transitions.stage(saga).getSteps(0).getName(), kind), true, nowMillis, 1);
+        return Transitions.ran(saga, result(Transitions.stage(saga).getSteps(0).getName(), kind), nowMillis, 1);
     }
 
     private static SagaRecord timedOut(SagaRecord saga) {
