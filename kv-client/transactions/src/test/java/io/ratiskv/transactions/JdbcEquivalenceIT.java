@@ -9,20 +9,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Savepoint;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
-import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Group;
 import net.jqwik.api.Property;
@@ -39,9 +34,9 @@ import net.jqwik.api.statistics.Statistics;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Random sequences of JDBC calls leave the same rows inside a transaction as on plain connections, or the
- * transaction is refused and leaves none. Each row records the schema and the settings that it was written
- * with.
+ * Random sequences of JDBC calls leave the same rows inside a global transaction as in one transaction of a plain
+ * connection, or the transaction is refused and leaves none. Each row records the schema and the settings that it was
+ * written with, so a setting that an earlier program has left in the pool shows too.
  */
 @SuppressWarnings("ClassCanBeStatic") // jqwik runs only groups that are inner classes
 @PropertyDefaults(shrinking = ShrinkingMode.FULL) // Bounded shrinking keeps writing rows during the next property.
@@ -75,25 +70,19 @@ final class JdbcEquivalenceIT {
     private static DataSource wrapped;
 
     enum Action {
-        INSERT(8),
-        INSERT_IN_FUNCTION(4),
-        INSERT_BATCH(2),
-        UPDATE(4),
-        SELECT(3),
+        INSERT(24),
+        INSERT_IN_FUNCTION(12),
+        INSERT_BATCH(8),
+        UPDATE(12),
+        SELECT(8),
         FAIL(1),
-        READ_METADATA(1),
-        AUTO_COMMIT_OFF(6),
-        AUTO_COMMIT_ON(2),
-        COMMIT(8),
-        ROLLBACK(3),
-        SAVEPOINT(3),
-        ROLLBACK_TO_SAVEPOINT(3),
-        SET_SCHEMA(3),
-        SET_SEARCH_PATH(2),
-        SET_ROLE(2),
-        SET_LABEL(3),
-        SET_READ_ONLY(1),
-        SET_ISOLATION(1),
+        READ_METADATA(4),
+        AUTO_COMMIT_OFF(4),
+        END_TRANSACTION(1),
+        SET_SCHEMA(6),
+        SET_SEARCH_PATH(6),
+        SET_ROLE(6),
+        SET_LABEL(8),
         RECONNECT(4);
 
         private final int weight;
@@ -145,7 +134,7 @@ final class JdbcEquivalenceIT {
             POOLS.put(name, DatabaseFixture.hikari(databases.pool(name), 3));
         }
         tx = Transactions.of(db, "shop");
-        wrapped = FrontEnd.DEPRECATED.database(tx, next.name(), POOLS.get("wrapped"));
+        wrapped = JtaTransactions.of(tx).database(next.name(), POOLS.get("wrapped"));
     }
 
     private static boolean isPostgres() {
@@ -203,23 +192,6 @@ final class JdbcEquivalenceIT {
             use(DatabaseTarget.POSTGRESQL);
         }
 
-        @Example
-        void a_rollback_to_a_savepoint_after_the_commit_does_not_abort_the_next_statement() throws Exception {
-            List<Step> program = Stream.of(
-                            Action.AUTO_COMMIT_OFF,
-                            Action.SAVEPOINT,
-                            Action.COMMIT,
-                            Action.ROLLBACK_TO_SAVEPOINT,
-                            Action.INSERT,
-                            Action.COMMIT)
-                    .map(action -> new Step(action, 1, false))
-                    .toList();
-            Databases.execute(POOLS.get("wrapped"), "DELETE FROM item", "DELETE FROM tenant.item");
-
-            assertThat(runInTransaction(program, Ending.TWO_PHASE)).isEqualTo("committed");
-            assertThat(Databases.one(POOLS.get("wrapped"), ROWS)).startsWith("public(1,");
-        }
-
         @Property(tries = 300, seed = "20261226")
         void a_program_leaves_the_same_rows_or_is_refused(@ForAll("programs") List<Step> program, @ForAll Ending ending)
                 throws Exception {
@@ -262,8 +234,7 @@ final class JdbcEquivalenceIT {
             String tenant = isPostgres() ? "tenant" : pool.getKey() + "_tenant";
             Databases.execute(pool.getValue(), "DELETE FROM item", "DELETE FROM " + tenant + ".item");
         }
-        Application plain = new Application(POOLS.get("plain"), true);
-        plain.run(program);
+        runOnPlainConnection(program);
         String expected = Databases.one(POOLS.get("plain"), rowsQuery("plain"));
 
         String outcome = runInTransaction(program, ending);
@@ -271,223 +242,163 @@ final class JdbcEquivalenceIT {
         Statistics.collect(outcome);
         Statistics.coverage(coverage -> {
             coverage.check("committed").percentage(percent -> percent > 20);
-            coverage.check("uncommitted writes").count(count -> count > 0);
+            coverage.check("refused").count(count -> count > 0);
         });
         assertThat(Databases.one(POOLS.get("wrapped"), rowsQuery("wrapped")))
                 .isEqualTo(outcome.equals("committed") ? expected : "");
-        if (outcome.equals("committed")) {
-            assertThat(plain.hasDroppedRows)
-                    .as("closing a connection dropped rows")
-                    .isFalse();
-        } else if (outcome.equals("uncommitted writes")) {
-            assertThat(plain.hasLeftStatementsOpen)
-                    .as("the refusal has a reason")
-                    .isTrue();
+    }
+
+    private static void runOnPlainConnection(List<Step> program) throws SQLException {
+        try (Connection connection = POOLS.get("plain").getConnection()) {
+            connection.setAutoCommit(false);
+            new Application("plain", connection).run(program);
+            if (isPostgres() && has(program, Action.FAIL)) {
+                connection.rollback();
+            } else {
+                connection.commit();
+            }
+            // The pool does not undo these.
+            connection.setAutoCommit(true);
+            if (isPostgres()) {
+                ConnectionsFixture.execute(connection, "RESET search_path");
+            } else {
+                connection.setCatalog("plain");
+            }
         }
     }
 
     private static String runInTransaction(List<Step> program, Ending ending) throws SQLException {
         try {
             tx.run(t -> {
-                new Application(wrapped, false).run(program);
+                new Application("wrapped", wrapped.getConnection()).run(program);
                 switch (ending) {
                     case ONE_PHASE -> {}
                     case TWO_PHASE -> t.put("last", t.id());
                     case ROLLED_BACK -> t.rollBack("on purpose");
                 }
             });
+            assertThat(has(program, Action.END_TRANSACTION)).isFalse();
             return "committed";
         } catch (RolledBackException e) {
-            assertThat(e).hasMessageContaining("on purpose");
+            assertThat(ending == Ending.ROLLED_BACK || (isPostgres() && has(program, Action.FAIL)))
+                    .as("there is a reason for %s", e)
+                    .isTrue();
             return "rolled back";
         } catch (NotPreparableException e) {
-            assertThat(e).hasMessageContaining("neither committed nor rolled back");
-            return "uncommitted writes";
-        } catch (SQLException e) {
-            if (!isIsolationRefused(e)) {
-                throw e;
-            }
-            return "isolation level";
+            assertThat(has(program, Action.END_TRANSACTION)
+                            || (has(program, Action.SET_SCHEMA) && has(program, Action.RECONNECT)))
+                    .as("there is a reason for %s", e)
+                    .isTrue();
+            return "refused";
         }
     }
 
-    private static boolean isIsolationRefused(SQLException e) {
-        return e.getMessage().contains("ask for it at first");
+    private static boolean has(List<Step> program, Action action) {
+        return program.stream().anyMatch(step -> step.action() == action);
     }
 
     /** Runs a program and continues after errors, as code that catches them does. */
     private static final class Application {
-        private final DataSource source;
-        private final boolean isPlain;
-        /** Includes those of earlier local transactions. */
-        private final List<Savepoint> savepoints = new ArrayList<>();
-
+        private final String database;
         private Connection connection;
-        private boolean hasOpenStatements;
-        private boolean hasLeftStatementsOpen;
-        private boolean hasDroppedRows;
+        private int lastId;
 
-        Application(DataSource source, boolean isPlain) {
-            this.source = source;
-            this.isPlain = isPlain;
+        Application(String database, Connection connection) {
+            this.database = database;
+            this.connection = connection;
         }
 
-        void run(List<Step> program) throws SQLException {
-            connection = source.getConnection();
-            for (Step step : program) {
-                if (step.action() == Action.RECONNECT) {
-                    close(step.flag());
-                    connection = source.getConnection();
-                    continue;
-                }
-                try {
-                    if (isPostgres()) {
-                        perform(step.action(), step.number(), step.flag());
-                    } else {
-                        performOnMysql(step.action(), step.number(), step.flag());
-                    }
-                } catch (SQLException e) {
-                    if (isIsolationRefused(e)) {
-                        throw e;
-                    }
-                }
-            }
-            close(program.size() % 2 == 0);
+        void run(List<Step> program) {
+            program.forEach(step -> attempt(() -> perform(step.action(), step.number(), step.flag())));
+            attempt(() -> execute(
+                    isPostgres()
+                            ? "RESET ROLE; RESET search_path; SET app.label = ''"
+                            : "SET div_precision_increment = DEFAULT"));
         }
 
-        private void performOnMysql(Action action, int number, boolean flag) throws SQLException {
-            String schema = (isPlain ? "plain" : "wrapped") + (number % 3 == 0 ? "" : "_tenant");
-            switch (action) {
-                case INSERT_IN_FUNCTION -> execute("SELECT add_item(" + number + ")");
-                case FAIL -> execute(flag ? "INSERT INTO item (id) VALUES (20), (20)" : "SET no_such_setting = 1");
-                case SET_SCHEMA -> connection.setCatalog(schema);
-                case SET_LABEL -> execute("SET div_precision_increment = " + number);
-                case COMMIT, ROLLBACK, ROLLBACK_TO_SAVEPOINT -> {
-                    // In auto-commit mode, MySQL's driver reports an error for which the pool closes the connection.
-                    if (!connection.getAutoCommit()) {
-                        perform(action, number, flag);
-                    }
-                }
-                case SAVEPOINT -> { // MariaDB's driver omits commits and rollbacks until a table was used.
-                    execute("SELECT * FROM item");
-                    // JDBC requires an error in auto-commit mode, but these drivers return an unusable savepoint.
-                    if (!connection.getAutoCommit()) {
-                        perform(action, number, flag);
-                    }
-                }
-                // The two drivers differ in whether they enforce it, and in what they remember of USE.
-                case SET_READ_ONLY, SET_SEARCH_PATH, SET_ROLE -> insertBatch(number);
-                default -> perform(action, number, flag);
+        private interface Call {
+            void run() throws SQLException;
+        }
+
+        private static void attempt(Call call) {
+            try {
+                call.run();
+            } catch (SQLException e) {
+                Statistics.label("errors").collect(e.getSQLState());
             }
         }
 
         private void perform(Action action, int number, boolean flag) throws SQLException {
-            String scope = flag ? "SET LOCAL " : "SET ";
-            String schema = number % 3 == 0 ? "public" : "tenant";
+            boolean isWrapped = database.equals("wrapped");
             switch (action) {
-                case INSERT -> execute("INSERT INTO item (id) VALUES (" + number + ")");
-                case INSERT_IN_FUNCTION -> execute("SELECT public.add(" + number + ")");
-                case INSERT_BATCH -> insertBatch(number);
+                case INSERT -> execute("INSERT INTO item (id) VALUES (" + ++lastId + ")");
+                case INSERT_BATCH -> insertBatch();
                 case UPDATE -> execute("UPDATE item SET version = version + 1, label = DEFAULT WHERE id <= " + number);
                 case SELECT -> execute("SELECT * FROM item");
-                case FAIL -> execute(flag ? "SELECT 1 / 0" : "SET no_such_setting = 1");
                 case READ_METADATA -> connection.getMetaData().getSchemas().close();
                 case AUTO_COMMIT_OFF -> connection.setAutoCommit(false);
-                case AUTO_COMMIT_ON -> {
-                    hasOpenStatements = false;
-                    connection.setAutoCommit(true);
-                }
-                case COMMIT -> {
-                    hasOpenStatements = false;
-                    connection.commit();
-                }
-                case ROLLBACK -> {
-                    hasOpenStatements = false;
-                    connection.rollback();
-                }
-                case SAVEPOINT -> savepoints.add(connection.setSavepoint());
-                case ROLLBACK_TO_SAVEPOINT -> {
-                    if (!savepoints.isEmpty()) {
-                        connection.rollback(savepoints.get(flag ? savepoints.size() - 1 : number % savepoints.size()));
+                case END_TRANSACTION -> {
+                    if (isWrapped) {
+                        endTransaction(number);
                     }
                 }
-                case SET_SCHEMA -> connection.setSchema(schema);
-                case SET_SEARCH_PATH -> execute(scope + "search_path = " + schema);
-                case SET_ROLE -> execute(scope + "ROLE " + (number % 3 == 0 ? "NONE" : "clerk"));
-                case SET_LABEL -> setLabel("label" + number, flag);
-                case SET_READ_ONLY -> connection.setReadOnly(flag);
-                case SET_ISOLATION ->
-                    connection.setTransactionIsolation(
-                            flag ? Connection.TRANSACTION_REPEATABLE_READ : Connection.TRANSACTION_READ_COMMITTED);
-                case RECONNECT -> throw new AssertionError(action);
+                case RECONNECT -> {
+                    if (isWrapped) {
+                        connection.close();
+                        connection = wrapped.getConnection();
+                    }
+                }
+                case INSERT_IN_FUNCTION ->
+                    execute((isPostgres() ? "SELECT public.add(" : "SELECT add_item(") + ++lastId + ")");
+                case FAIL -> execute(flag ? "INSERT INTO item (id) VALUES (0), (0)" : "SET no_such_setting = 1");
+                case SET_SCHEMA, SET_SEARCH_PATH, SET_ROLE, SET_LABEL -> {
+                    if (isPostgres()) {
+                        setOnPostgres(action, number, flag);
+                    } else if (action == Action.SET_SCHEMA) {
+                        connection.setCatalog(database + (number % 3 == 0 ? "" : "_tenant"));
+                    } else {
+                        execute("SET div_precision_increment = " + number);
+                    }
+                }
+            }
+        }
+
+        private void endTransaction(int number) throws SQLException {
+            switch (number % 5) {
+                case 0 -> connection.commit();
+                case 1 -> connection.rollback();
+                case 2 -> connection.setAutoCommit(true);
+                case 3 -> connection.setSavepoint();
+                default -> execute("COMMIT");
+            }
+        }
+
+        private void setOnPostgres(Action action, int number, boolean isLocal) throws SQLException {
+            String scope = isLocal ? "SET LOCAL " : "SET ";
+            String schema = number % 3 == 0 ? "public" : "tenant";
+            if (action == Action.SET_SCHEMA) {
+                connection.setSchema(schema);
+            } else if (action == Action.SET_SEARCH_PATH) {
+                execute(scope + "search_path = " + schema);
+            } else if (action == Action.SET_ROLE) {
+                execute(scope + "ROLE " + (number % 3 == 0 ? "NONE" : "clerk"));
+            } else {
+                execute("SELECT set_config('app.label', 'label" + number + "', " + isLocal + ")");
             }
         }
 
         private void execute(String sql) throws SQLException {
-            hasOpenStatements = !connection.getAutoCommit();
-            try (Statement statement = connection.createStatement()) {
-                statement.execute(sql);
-            }
+            ConnectionsFixture.execute(connection, sql);
         }
 
-        private void insertBatch(int first) throws SQLException {
-            hasOpenStatements = !connection.getAutoCommit();
+        private void insertBatch() throws SQLException {
             try (PreparedStatement insert = connection.prepareStatement("INSERT INTO item (id) VALUES (?)")) {
-                for (int id = first + 7; id <= first + 8; id++) {
-                    insert.setInt(1, id);
+                for (int i = 0; i < 2; i++) {
+                    insert.setInt(1, ++lastId);
                     insert.addBatch();
                 }
                 insert.executeBatch();
             }
-        }
-
-        private void setLabel(String label, boolean isLocal) throws SQLException {
-            hasOpenStatements = !connection.getAutoCommit();
-            try (PreparedStatement select = connection.prepareStatement("SELECT set_config(?, ?, ?)")) {
-                select.setString(1, "app.label");
-                select.setString(2, label);
-                select.setBoolean(3, isLocal);
-                select.execute();
-            }
-        }
-
-        private void close(boolean rollsBack) throws SQLException {
-            try (Connection closing = connection) {
-                if (rollsBack && !closing.getAutoCommit()) {
-                    hasOpenStatements = false;
-                    closing.rollback();
-                }
-                if (isPlain) {
-                    hasLeftStatementsOpen |= hasOpenStatements;
-                    hasDroppedRows |= !closing.getAutoCommit() && rollBackDropsRows();
-                    // The pool does not undo SET, and each connection must start like a new one.
-                    closing.setAutoCommit(true);
-                    if (isPostgres()) {
-                        execute("RESET ROLE; RESET search_path; SET app.label = ''");
-                    } else {
-                        closing.setCatalog("plain");
-                        execute("SET div_precision_increment = DEFAULT");
-                    }
-                }
-            }
-            hasOpenStatements = false;
-            savepoints.clear();
-        }
-
-        private boolean rollBackDropsRows() throws SQLException {
-            String before;
-            try (Statement statement = connection.createStatement();
-                    ResultSet rows = statement.executeQuery(rowsQuery("plain"))) {
-                rows.next();
-                before = rows.getString(1);
-            } catch (SQLException e) {
-                assertThat(e.getSQLState())
-                        .as("an earlier error aborted the transaction")
-                        .isEqualTo("25P02");
-                before = null;
-            }
-            connection.rollback();
-            return before != null && !before.equals(Databases.one(source, rowsQuery("plain")));
         }
     }
 }

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter;
 
 /** The contract of Jakarta Transactions, for global and local transactions on real servers. */
@@ -540,8 +541,10 @@ class JtaTransactionsIT extends DatabaseFixture {
         router.setTargetDataSources(Map.of());
         router.setDefaultTargetDataSource(pool);
         router.afterPropertiesSet();
-        assertThatThrownBy(() -> jta.database("routed", router))
-                .isInstanceOf(NotPreparableException.class)
-                .hasMessageContaining("Register each target");
+        for (DataSource routed : List.of(router, new LazyConnectionDataSourceProxy(router))) {
+            assertThatThrownBy(() -> jta.database("routed", routed))
+                    .isInstanceOf(NotPreparableException.class)
+                    .hasMessageContaining("Register each target");
+        }
     }
 }

@@ -26,9 +26,7 @@ import java.sql.SQLTransactionRollbackException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -57,10 +55,6 @@ import org.springframework.jdbc.support.incrementer.MySQLMaxValueIncrementer;
 @Tag("shortened")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class MysqlBranchesIT extends DatabaseFixture {
-    private record Service(HikariDataSource pool, Transactions tx, DataSource orders, DataSource stock) {}
-
-    private final Map<FrontEnd, Service> services = new EnumMap<>(FrontEnd.class);
-
     private Transactions tx;
     /** Recovery reserves one connection, so all work uses the other. */
     private HikariDataSource pool;
@@ -84,28 +78,16 @@ final class MysqlBranchesIT extends DatabaseFixture {
                         + " UPDATE account SET amount = 1; ROLLBACK; END",
                 "CREATE TRIGGER logs AFTER DELETE ON item FOR EACH ROW INSERT INTO log SELECT 7 FROM DUAL WHERE OLD.id = 7",
                 "GRANT EXECUTE, CREATE, DROP, CREATE TEMPORARY TABLES, LOCK TABLES ON orders.* TO shop");
-        for (FrontEnd each : FrontEnd.values()) {
-            pool = closeLater(hikari(databases.pool("orders"), 2));
-            HikariDataSource stockPool = closeLater(hikari(databases.pool("stock"), 2));
-            tx = closeLater(Transactions.of(db, "shop"));
-            orders = each.database(tx, "orders", pool);
-            stock = each.database(tx, "stock", stockPool);
-            services.put(each, new Service(pool, tx, orders, stock));
-            tx.run(t -> {
-                add(orders, 0);
-                add(stock, 0);
-            });
-            await().until(() -> pool.getHikariPoolMXBean().getActiveConnections() == 1);
-        }
-    }
-
-    /** Sets the pool, the transactions and the databases for the current test. The default is JTA. */
-    private void select(FrontEnd frontEnd) {
-        Service service = Objects.requireNonNull(services.get(frontEnd));
-        pool = service.pool();
-        tx = service.tx();
-        orders = service.orders();
-        stock = service.stock();
+        pool = closeLater(hikari(databases.pool("orders"), 2));
+        HikariDataSource stockPool = closeLater(hikari(databases.pool("stock"), 2));
+        tx = closeLater(Transactions.of(db, "shop"));
+        orders = jta(tx).database("orders", pool);
+        stock = jta(tx).database("stock", stockPool);
+        tx.run(t -> {
+            add(orders, 0);
+            add(stock, 0);
+        });
+        await().until(() -> pool.getHikariPoolMXBean().getActiveConnections() == 1);
     }
 
     @AfterParameterizedClassInvocation
@@ -115,7 +97,6 @@ final class MysqlBranchesIT extends DatabaseFixture {
 
     @BeforeEach
     void fill() throws SQLException {
-        select(FrontEnd.JTA);
         databases.fill();
         execute(root, "TRUNCATE item", "DELETE FROM log");
     }
@@ -135,10 +116,8 @@ final class MysqlBranchesIT extends DatabaseFixture {
         add(stock, 10);
     }
 
-    @OnEachFrontEnd
-    void a_procedure_that_hides_the_refusal_of_its_rollback_fails_the_transaction(FrontEnd frontEnd)
-            throws SQLException {
-        select(frontEnd);
+    @Test
+    void a_procedure_that_hides_the_refusal_of_its_rollback_fails_the_transaction() throws SQLException {
         assertThatThrownBy(() -> tx.run(t -> {
                     add(stock, 10);
                     execute(orders, "CALL hides_rollback()");
@@ -164,10 +143,9 @@ final class MysqlBranchesIT extends DatabaseFixture {
                 .hasMessageContaining("remove the option transactionReplay");
     }
 
-    @OnEachFrontEnd
-    void a_statement_that_would_commit_is_not_executed_and_fails_the_transaction_even_if_its_error_is_caught(
-            FrontEnd frontEnd) throws SQLException {
-        select(frontEnd);
+    @Test
+    void a_statement_that_would_commit_is_not_executed_and_fails_the_transaction_even_if_its_error_is_caught()
+            throws SQLException {
         for (String sql : List.of(
                 "CREATE TABLE other (id int)", "TRUNCATE account", "LOCK TABLES account WRITE", "CALL commits()")) {
             assertThatThrownBy(() -> tx.run(t -> {
@@ -181,9 +159,8 @@ final class MysqlBranchesIT extends DatabaseFixture {
         }
     }
 
-    @OnEachFrontEnd
-    void a_temporary_table_is_refused(FrontEnd frontEnd) throws SQLException {
-        select(frontEnd);
+    @Test
+    void a_temporary_table_is_refused() throws SQLException {
         assertThatThrownBy(() -> tx.run(t -> {
                     transfer();
                     assertThatThrownBy(() -> execute(orders, "CREATE TEMPORARY TABLE scratch (id int)"))
@@ -194,10 +171,8 @@ final class MysqlBranchesIT extends DatabaseFixture {
         assertThat(databases.amounts()).isEqualTo("100 100");
     }
 
-    @OnEachFrontEnd
-    void a_change_of_a_myisam_table_is_reported_as_permanent_even_if_a_trigger_makes_it(FrontEnd frontEnd)
-            throws SQLException {
-        select(frontEnd);
+    @Test
+    void a_change_of_a_myisam_table_is_reported_as_permanent_even_if_a_trigger_makes_it() throws SQLException {
         execute(root, "INSERT INTO item VALUES (7)");
 
         assertThatThrownBy(() -> tx.run(t -> {
@@ -240,10 +215,9 @@ final class MysqlBranchesIT extends DatabaseFixture {
         void run() throws SQLException;
     }
 
-    @OnEachFrontEnd
-    void a_deadlock_that_undoes_earlier_work_rolls_everything_back_even_if_the_application_retries(FrontEnd frontEnd)
+    @Test
+    void a_deadlock_that_undoes_earlier_work_rolls_everything_back_even_if_the_application_retries()
             throws SQLException {
-        select(frontEnd);
         assertThatThrownBy(() -> tx.run(t -> {
                     add(stock, 10);
                     try (Connection connection = orders.getConnection();
@@ -253,9 +227,6 @@ final class MysqlBranchesIT extends DatabaseFixture {
                                 () -> add(orders, -10),
                                 () -> assertThatThrownBy(() -> statement.execute("DELETE FROM item WHERE id = 1"))
                                         .hasMessageContaining("Deadlock"));
-                        if (frontEnd == FrontEnd.DEPRECATED) {
-                            connection.rollback();
-                        }
                         assertThatThrownBy(() -> statement.execute("INSERT INTO item VALUES (99)"))
                                 .isInstanceOf(SQLTransactionRollbackException.class)
                                 .hasMessageContaining("has rolled back all work");
@@ -297,30 +268,11 @@ final class MysqlBranchesIT extends DatabaseFixture {
         assertThat(one(pool, "SELECT @@foreign_key_checks")).isEqualTo("1");
     }
 
-    @OnEachFrontEnd
-    void a_deadlock_that_a_procedure_hides_rolls_everything_back(FrontEnd frontEnd) throws SQLException {
-        select(frontEnd);
+    @Test
+    void a_deadlock_that_a_procedure_hides_rolls_everything_back() throws SQLException {
         assertThatThrownBy(() -> tx.run(t -> deadlock(this::transfer, () -> execute(orders, "CALL ignores_errors()"))))
                 .isInstanceOf(RolledBackException.class);
         assertThat(databases.amounts()).isEqualTo("100 100");
-    }
-
-    @Test
-    void the_first_work_in_a_database_can_be_retried_after_a_deadlock() throws Exception {
-        select(FrontEnd.DEPRECATED);
-        tx.run(t -> {
-            try (Connection connection = orders.getConnection();
-                    Statement statement = connection.createStatement()) {
-                connection.setAutoCommit(false);
-                deadlock(
-                        () -> statement.execute("UPDATE account SET amount = 1"),
-                        () -> assertThatThrownBy(() -> statement.execute("DELETE FROM item WHERE id = 1"))
-                                .hasMessageContaining("Deadlock"));
-                connection.rollback();
-            }
-            transfer();
-        });
-        assertThat(databases.amounts()).isEqualTo("90 110");
     }
 
     @Test
@@ -373,99 +325,33 @@ final class MysqlBranchesIT extends DatabaseFixture {
     }
 
     @Test
-    void settings_belong_to_one_connection_and_do_not_reach_the_next_borrower() throws SQLException {
-        select(FrontEnd.DEPRECATED);
-        String state =
-                "SELECT CONCAT_WS(' ', CONNECTION_ID(), DATABASE(), @@time_zone, @@foreign_key_checks + 0, @@sql_mode,"
-                        + " CURRENT_ROLE(), @@" + (isMysql() ? "transaction" : "tx") + "_isolation, @@autocommit)";
-        execute(root, "CREATE ROLE IF NOT EXISTS clerk", "GRANT clerk TO shop");
+    void the_catalog_and_the_isolation_level_of_a_transaction_do_not_reach_the_next_borrower() throws Exception {
+        String state = "SELECT CONCAT_WS(' ', CONNECTION_ID(), DATABASE(), @@" + (isMysql() ? "transaction" : "tx")
+                + "_isolation, @@autocommit)";
         String before = one(pool, state);
+        JtaTransactions jta = jta(tx);
 
-        tx.run(t -> {
-            try (Connection changed = orders.getConnection();
-                    Statement statement = changed.createStatement()) {
-                changed.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
-                statement.execute(
-                        "SET time_zone = '+05:00', foreign_key_checks = 0, sql_mode = 'ANSI,NO_BACKSLASH_ESCAPES'");
-                statement.execute("SELECT * FROM item");
-                statement.execute("SET ROLE clerk");
+        for (boolean commits : List.of(false, true)) {
+            jta.begin(new Options(true, Connection.TRANSACTION_SERIALIZABLE, false, Duration.ZERO));
+            add(orders, -10);
+            try (Connection changed = orders.getConnection()) {
                 changed.setCatalog("stock");
-                add(orders, -10);
-                assertThat(one(orders, state)).doesNotContain("+05:00", "stock", "ANSI", "clerk");
-                try (Statement later = changed.createStatement();
-                        ResultSet row = later.executeQuery(state)) {
+                try (Statement statement = changed.createStatement();
+                        ResultSet row = statement.executeQuery(state)) {
                     row.next();
-                    assertThat(row.getString(1)).contains("stock +05:00 0", "ANSI", "clerk", "SERIALIZABLE");
+                    assertThat(row.getString(1)).contains("stock SERIALIZABLE");
                 }
             }
-            add(stock, 10);
-        });
+            if (commits) {
+                add(stock, 10);
+                jta.commit();
+            } else {
+                jta.rollback();
+            }
 
-        assertThat(one(pool, state)).isEqualTo(before);
-        assertThat(databases.amounts()).isEqualTo("90 110");
-        execute(root, "DROP ROLE clerk");
-    }
-
-    @Test
-    void a_function_that_only_another_role_may_call_counts_as_a_write() throws SQLException {
-        select(FrontEnd.DEPRECATED);
-        execute(
-                databases.asSuperuser("stock"),
-                "CREATE FUNCTION take() RETURNS int DETERMINISTIC BEGIN UPDATE account SET amount = 0; RETURN 1; END",
-                "CREATE ROLE taker",
-                "GRANT EXECUTE ON FUNCTION take TO taker",
-                "GRANT taker TO shop");
-        try {
-            assertThatThrownBy(() -> tx.run(t -> {
-                        execute(stock, "SET ROLE taker", "SELECT take()");
-                        t.get("contended");
-                        t.put("contended", "ours");
-                        db.put("contended", "theirs");
-                    }))
-                    .isInstanceOf(RolledBackException.class);
-            assertThat(databases.amounts()).isEqualTo("100 100");
-        } finally {
-            execute(root, "DROP ROLE taker");
+            assertThat(one(pool, state)).isEqualTo(before);
         }
-    }
-
-    @Test
-    void a_use_statement_changes_the_database_only_for_its_own_connection() throws SQLException {
-        select(FrontEnd.DEPRECATED);
-        tx.run(t -> {
-            execute(
-                    orders,
-                    "USE stock",
-                    "UPDATE account SET amount = amount + 1",
-                    "UPDATE account SET amount = amount + 1");
-            add(orders, -2);
-            try (Connection connection = orders.getConnection()) {
-                connection.setCatalog("stock");
-                try (Statement statement = connection.createStatement()) {
-                    statement.execute("USE orders");
-                    add(orders, -1);
-                    statement.execute("UPDATE account SET amount = amount - 10");
-                }
-            }
-        });
-
-        assertThat(databases.amounts()).isEqualTo("87 102");
-        assertThat(one(pool, "SELECT DATABASE()")).isEqualTo("orders");
-    }
-
-    @Test
-    void a_setting_is_restored_although_a_later_statement_of_its_batch_has_failed() throws SQLException {
-        select(FrontEnd.DEPRECATED);
-        tx.run(t -> {
-            try (Connection connection = orders.getConnection();
-                    Statement statement = connection.createStatement()) {
-                statement.addBatch("SET foreign_key_checks = 0");
-                statement.addBatch("INSERT INTO account VALUES (1, 1)");
-                assertThatThrownBy(statement::executeBatch).isInstanceOf(SQLException.class);
-            }
-        });
-
-        assertThat(one(pool, "SELECT @@foreign_key_checks + 0")).isEqualTo("1");
+        assertThat(databases.amounts()).isEqualTo("90 110");
     }
 
     @Test
@@ -482,24 +368,7 @@ final class MysqlBranchesIT extends DatabaseFixture {
     }
 
     @Test
-    void ids_that_springs_generator_has_reserved_stay_reserved_after_a_rollback() throws SQLException {
-        select(FrontEnd.DEPRECATED);
-        databases.createTable("orders", "ids", "(last bigint)");
-        execute(root, "INSERT INTO ids VALUES (0)");
-        MySQLMaxValueIncrementer generator = new MySQLMaxValueIncrementer(orders, "ids", "last");
-        generator.setCacheSize(10);
-
-        assertThatThrownBy(() -> tx.run(t -> {
-                    generator.nextLongValue();
-                    t.rollBack("on purpose");
-                }))
-                .hasMessageContaining("on purpose");
-
-        assertThat(one(root, "SELECT last FROM ids")).isEqualTo("10");
-    }
-
-    @Test
-    void springs_generator_commits_independently_of_a_local_or_global_jta_transaction() throws Exception {
+    void springs_generator_commits_independently_of_a_local_or_global_transaction() throws Exception {
         databases.createTable("orders", "jta_ids", "(last bigint)");
         execute(root, "INSERT INTO jta_ids VALUES (0)");
         try (Transactions service = Transactions.of(db, "shop")) {
@@ -746,19 +615,13 @@ final class MysqlBranchesIT extends DatabaseFixture {
     }
 
     @Test
-    void a_read_only_local_transaction_can_be_requested_in_sql() throws SQLException {
-        select(FrontEnd.DEPRECATED);
+    void the_read_only_mode_that_sql_requests_lasts_until_the_transaction_ends() throws SQLException {
         tx.run(t -> {
-            try (Connection connection = orders.getConnection();
-                    Statement statement = connection.createStatement()) {
-                connection.setAutoCommit(false);
-                statement.executeUpdate("SET TRANSACTION READ ONLY");
-                assertThatThrownBy(() -> statement.execute("DELETE FROM account"))
-                        .hasMessageContaining("read-only");
-                connection.commit();
-            }
-            transfer();
+            execute(orders, "SET TRANSACTION READ ONLY");
+            assertThatThrownBy(() -> execute(orders, "DELETE FROM account")).hasMessageContaining("read-only");
         });
+        tx.run(t -> transfer());
+
         assertThat(databases.amounts()).isEqualTo("90 110");
     }
 

@@ -203,15 +203,15 @@ final class PostgresRecoveryIT extends RecoveryFixture {
                 .hasMessageContaining("on server 1, but this is");
     }
 
-    @OnEachFrontEnd
-    void work_under_another_role_is_prepared_by_the_pools_role(FrontEnd frontEnd) throws Exception {
-        String name = "tenants" + frontEnd.suffix();
-        String clerk = "clerk" + frontEnd.suffix();
+    @Test
+    void work_under_another_role_is_prepared_by_the_pools_role() throws Exception {
+        String name = "tenants";
+        String clerk = "clerk";
         DataSource pool = databases.create(name);
         server.execute("CREATE ROLE " + clerk, "GRANT " + clerk + " TO shop");
         execute(databases.asSuperuser(name), "GRANT ALL ON account TO " + clerk);
         Transactions service = instance();
-        DataSource source = frontEnd.database(service, name, pool);
+        DataSource source = jta(service).database(name, pool);
         instance().run(LONG, t -> {
             t.vote(service.join(t.header(), joined -> {
                         try (Connection connection = source.getConnection();
@@ -219,9 +219,6 @@ final class PostgresRecoveryIT extends RecoveryFixture {
                             connection.setAutoCommit(false);
                             statement.execute("SET LOCAL ROLE " + clerk);
                             statement.execute(DEPOSIT);
-                            if (frontEnd == FrontEnd.DEPRECATED) {
-                                connection.commit();
-                            }
                         }
                         return true;
                     })

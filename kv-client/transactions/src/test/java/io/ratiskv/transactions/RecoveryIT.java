@@ -338,13 +338,12 @@ class RecoveryIT extends RecoveryFixture {
         assertThat(column(pool, "SELECT id FROM account")).hasSize(id.get());
     }
 
-    @OnEachFrontEnd
-    void work_in_the_common_pool_during_a_transaction_commits_independently_and_logs_a_warning(FrontEnd frontEnd)
-            throws Exception {
-        String name = "parallel" + frontEnd.suffix();
+    @Test
+    void work_in_the_common_pool_during_a_transaction_commits_independently_and_logs_a_warning() throws Exception {
+        String name = "parallel";
         DataSource pool = databases.create(name);
         Transactions service = instance();
-        DataSource source = frontEnd.database(service, name, pool);
+        DataSource source = jta(service).database(name, pool);
         depositInCommonPool(source);
         assertThat(isLogged("WARNING", "does not take part")).isFalse();
 

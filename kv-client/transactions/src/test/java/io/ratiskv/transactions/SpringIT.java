@@ -7,13 +7,19 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.ratiskv.client.KvClient;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
-import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
 import jakarta.persistence.PersistenceContext;
 import jakarta.persistence.Version;
+import jakarta.transaction.Status;
+import jakarta.transaction.Synchronization;
+import jakarta.transaction.Transaction;
+import jakarta.transaction.TransactionManager;
+import jakarta.transaction.UserTransaction;
+import java.util.Map;
 import javax.sql.DataSource;
+import org.hibernate.engine.transaction.jta.platform.spi.JtaPlatform;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
@@ -23,24 +29,18 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
-import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
-import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.jta.JtaTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
-/**
- * An ordinary Spring application: {@code @Transactional} services on JDBC and JPA, which know nothing of transactions
- * with others.
- */
+/** {@code @Transactional} services on JDBC and JPA, with Spring's own JTA support instead of the starter. */
 @OnEachServer(distinct = 1)
-@SuppressWarnings("deprecation") // Tests the deprecated front end.
 class SpringIT extends DatabaseFixture {
     private AnnotationConfigApplicationContext spring;
     private Transactions tx;
@@ -76,31 +76,28 @@ class SpringIT extends DatabaseFixture {
 
         @Bean
         DataSource stockSource() {
-            return transactions().database("stock", stockPool());
+            return jta(transactions()).database("stock", stockPool());
         }
 
         @Bean
         DataSource ordersSource() {
-            return transactions().database("orders", ordersPool());
+            return jta(transactions()).database("orders", ordersPool());
         }
 
         @Bean
-        PlatformTransactionManager stockManager() {
-            return new DataSourceTransactionManager(stockSource());
+        PlatformTransactionManager transactionManager() {
+            JtaTransactions jta = jta(transactions());
+            return new JtaTransactionManager(jta, jta);
         }
 
         @Bean
         LocalContainerEntityManagerFactoryBean entities() {
             LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
-            factory.setDataSource(ordersSource());
+            factory.setJtaDataSource(ordersSource());
+            factory.setJpaPropertyMap(Map.of("hibernate.transaction.jta.platform", new Platform(jta(transactions()))));
             factory.setManagedTypes(PersistenceManagedTypes.of(PurchaseOrder.class.getName()));
             factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
             return factory;
-        }
-
-        @Bean
-        PlatformTransactionManager ordersManager(EntityManagerFactory entities) {
-            return new JpaTransactionManager(entities);
         }
 
         @Bean
@@ -111,6 +108,38 @@ class SpringIT extends DatabaseFixture {
         @Bean
         Orders orders() {
             return new Orders();
+        }
+    }
+
+    private record Platform(JtaTransactions jta) implements JtaPlatform {
+        @Override
+        public TransactionManager retrieveTransactionManager() {
+            return jta;
+        }
+
+        @Override
+        public UserTransaction retrieveUserTransaction() {
+            return jta;
+        }
+
+        @Override
+        public Object getTransactionIdentifier(Transaction transaction) {
+            return transaction;
+        }
+
+        @Override
+        public boolean canRegisterSynchronization() {
+            return jta.getStatus() == Status.STATUS_ACTIVE;
+        }
+
+        @Override
+        public void registerSynchronization(Synchronization synchronization) {
+            jta.registerInterposedSynchronization(synchronization);
+        }
+
+        @Override
+        public int getCurrentStatus() {
+            return jta.getStatus();
         }
     }
 
@@ -143,50 +172,34 @@ class SpringIT extends DatabaseFixture {
             sql = new JdbcTemplate(source);
         }
 
-        @Transactional("stockManager")
+        @Transactional
         public void take(String item) {
             sql.update("UPDATE stock SET amount = amount - 1 WHERE item = ?", item);
         }
 
-        @Transactional(transactionManager = "stockManager", readOnly = true)
+        @Transactional(readOnly = true)
         public int amount(String item) {
             return sql.queryForObject("SELECT amount FROM stock WHERE item = ?", Integer.class, item);
         }
 
-        @Transactional(transactionManager = "stockManager", isolation = Isolation.SERIALIZABLE)
-        public int amountForCertain(String item) {
-            return amount(item);
-        }
-
-        @Transactional("stockManager")
+        @Transactional
         public void addTwice(String item) {
             sql.update("INSERT INTO stock VALUES (?, 1)", item);
             sql.update("INSERT INTO stock VALUES (?, 1)", item);
         }
 
-        @Transactional("stockManager")
+        @Transactional
         public void takeWithNote(String item, Stock self) {
             take(item);
             self.note(item);
         }
 
-        @Transactional("stockManager")
-        public void takeAndNoteAfterCommit(String item, Stock self) {
-            take(item);
-            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-                @Override
-                public void afterCommit() {
-                    self.note(item);
-                }
-            });
-        }
-
-        @Transactional(transactionManager = "stockManager", propagation = Propagation.REQUIRES_NEW)
+        @Transactional(propagation = Propagation.REQUIRES_NEW)
         public void note(String item) {
             sql.update("INSERT INTO note VALUES (?)", item);
         }
 
-        @Transactional("stockManager")
+        @Transactional
         public void sell(String item, Transactions tx, Orders orders) {
             tx.run(t -> {
                 take(item);
@@ -203,19 +216,19 @@ class SpringIT extends DatabaseFixture {
         @PersistenceContext
         private EntityManager entities;
 
-        @Transactional("ordersManager")
+        @Transactional
         public Long add(String item) {
             PurchaseOrder order = new PurchaseOrder(item);
             entities.persist(order);
             return order.id();
         }
 
-        @Transactional("ordersManager")
+        @Transactional
         public void rename(Long id, String item) {
             entities.find(PurchaseOrder.class, id).item = item;
         }
 
-        @Transactional(transactionManager = "ordersManager", readOnly = true)
+        @Transactional(readOnly = true)
         public String item(Long id) {
             PurchaseOrder found = entities.find(PurchaseOrder.class, id);
             return found == null ? "none" : found.item;
@@ -254,7 +267,6 @@ class SpringIT extends DatabaseFixture {
         Long id = tx.call(t -> {
             stock.take("apple");
             Long order = orders.add("apple");
-            // Local transactions that have committed are seen by later ones of the same transaction.
             orders.rename(order, "green apple");
             assertThat(stock.amount("apple")).isEqualTo(9);
             t.put("orders/last", order.toString());
@@ -266,7 +278,7 @@ class SpringIT extends DatabaseFixture {
     }
 
     @Test
-    void locally_committed_transactional_methods_are_rolled_back_if_the_block_fails() {
+    void transactional_methods_are_rolled_back_if_the_block_fails() {
         Long[] id = new Long[1];
         assertThatThrownBy(() -> tx.run(t -> {
                     stock.take("apple");
@@ -280,13 +292,13 @@ class SpringIT extends DatabaseFixture {
     }
 
     @Test
-    void a_failed_transactional_method_rolls_back_only_its_own_work_if_the_block_continues() {
-        tx.run(t -> {
-            stock.take("apple");
-            assertThatThrownBy(() -> stock.addTwice("pear")).isInstanceOf(DuplicateKeyException.class);
-            orders.add("apple");
-        });
-        assertThat(stock.amount("apple")).isEqualTo(9);
+    void a_failed_transactional_method_rolls_back_the_whole_block_even_if_that_continues() {
+        assertThatThrownBy(() -> tx.run(t -> {
+                    stock.take("apple");
+                    assertThatThrownBy(() -> stock.addTwice("pear")).isInstanceOf(DuplicateKeyException.class);
+                }))
+                .isInstanceOf(RolledBackException.class);
+        assertThat(stock.amount("apple")).isEqualTo(10);
     }
 
     @Test
@@ -298,19 +310,6 @@ class SpringIT extends DatabaseFixture {
                 }))
                 .isInstanceOf(IllegalStateException.class);
         assertThat(stock.amount("apple")).isEqualTo(10);
-        assertThat(stock.notes()).isEqualTo(1);
-    }
-
-    @Test
-    void requires_new_after_a_local_commit_shares_the_outcome_of_the_transaction() {
-        assertThatThrownBy(() -> tx.run(t -> {
-                    stock.takeAndNoteAfterCommit("apple", stock);
-                    throw new IllegalStateException("no more boxes");
-                }))
-                .hasMessage("no more boxes");
-        assertThat(stock.notes()).isZero();
-
-        tx.run(t -> stock.takeAndNoteAfterCommit("apple", stock));
         assertThat(stock.notes()).isEqualTo(1);
     }
 
@@ -331,33 +330,29 @@ class SpringIT extends DatabaseFixture {
     }
 
     @Test
-    void a_transaction_that_begins_within_a_transactional_method_is_refused() {
-        assertThatThrownBy(() -> stock.sell("apple", tx, orders))
+    void a_block_within_a_transactional_method_joins_its_transaction() {
+        stock.sell("apple", tx, orders);
+
+        assertThat(stock.amount("apple")).isEqualTo(9);
+    }
+
+    @Test
+    void a_manager_of_local_transactions_is_refused_around_a_block_and_inside_one() {
+        DataSource source = spring.getBean("stockSource", DataSource.class);
+        TransactionTemplate local = new TransactionTemplate(new DataSourceTransactionManager(source));
+        Runnable take = () -> new JdbcTemplate(source).update("UPDATE stock SET amount = 0");
+
+        assertThatThrownBy(() -> local.executeWithoutResult(status -> tx.run(t -> take.run())))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("cannot start within a @Transactional method");
+        assertThatThrownBy(() -> tx.run(t -> local.executeWithoutResult(status -> take.run())))
+                .hasStackTraceContaining("any other transaction manager");
+
         assertThat(stock.amount("apple")).isEqualTo(10);
-
-        tx.run(t -> stock.sell("apple", tx, orders));
-        assertThat(stock.amount("apple")).isEqualTo(9);
     }
 
     @Test
-    void a_stricter_isolation_level_is_rejected_after_the_first_use_of_the_database() {
-        tx.run(t -> {
-            assertThat(stock.amountForCertain("apple")).isEqualTo(10);
-            stock.take("apple");
-        });
-        assertThatThrownBy(() -> tx.run(t -> {
-                    stock.take("apple");
-                    stock.amountForCertain("apple");
-                }))
-                .rootCause()
-                .hasMessageContaining("ask for it at first");
-        assertThat(stock.amount("apple")).isEqualTo(9);
-    }
-
-    @Test
-    void transactional_methods_commit_normally_outside_a_global_transaction() {
+    void transactional_methods_commit_normally_outside_a_block() {
         Long id = orders.add("pear");
         stock.take("apple");
         assertThat(orders.item(id)).isEqualTo("pear");
