@@ -1,6 +1,7 @@
 package io.ratiskv.transactions;
 
 import io.ratiskv.client.KvClient;
+import java.util.stream.Stream;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Transaction;
 import io.ratiskv.client.internal.local.ForwardingTransaction;
@@ -203,6 +204,19 @@ final class OpenTransaction extends ForwardingTransaction
     @Override
     public boolean hasChangesElsewhere() {
         return !calls.branches().isEmpty() || storeChanges() > 0;
+    }
+
+    @Override
+    public void addRefusals(Throwable failure) {
+        branches.forEach((recoveryWorker, branch) -> {
+            String refused = branch.refusal();
+            if (refused != null
+                    && Stream.concat(Stream.of(failure), Stream.of(failure.getSuppressed()))
+                            .noneMatch(known -> String.valueOf(known.getMessage()).contains(refused))) {
+                failure.addSuppressed(
+                        new NotPreparableException("database '" + recoveryWorker.database() + "': " + refused, null));
+            }
+        });
     }
 
     /** Notes what the block has returned, which may show that its work is incomplete. */

@@ -489,7 +489,7 @@ public final class Transactions implements AutoCloseable {
             ended = true;
             return result;
         } catch (Throwable e) {
-            addRefusals(t, e);
+            t.addRefusals(e);
             if (!(e instanceof TransactionException) && !t.isDecided() && t.isExpired(System.currentTimeMillis())) {
                 // The exception may explain the timeout, for example if the pool had no free connection.
                 throw new RolledBackException(
@@ -505,17 +505,6 @@ public final class Transactions implements AutoCloseable {
                 coordinator.abort(t, "its block or an end of it has failed");
             }
         }
-    }
-
-    /** A framework may ignore the error of a refused statement, and then fail for a reason that hides it. */
-    private static void addRefusals(OpenTransaction t, Throwable failure) {
-        t.branches().forEach((recoveryWorker, branch) -> {
-            String refusal = branch.refusal();
-            if (refusal != null && !String.valueOf(failure.getMessage()).contains(refusal)) {
-                failure.addSuppressed(
-                        new NotPreparableException("database '" + recoveryWorker.database() + "': " + refusal, null));
-            }
-        });
     }
 
     /** Returns the transaction that is running on the calling thread, if any. */

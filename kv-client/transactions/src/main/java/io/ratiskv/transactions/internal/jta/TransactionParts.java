@@ -6,6 +6,12 @@ public interface TransactionParts {
     boolean hasChangesElsewhere();
 
     /**
+     * Adds what the databases have refused to the failure, as suppressed exceptions. A framework may ignore the error of
+     * a refused statement, and then fail for a reason that hides it.
+     */
+    void addRefusals(Throwable failure);
+
+    /**
      * If a branch of this process may still commit, runs the action on a background thread once all have ended.
      * Call this in a callback whose outcome is not a rollback.
      *
