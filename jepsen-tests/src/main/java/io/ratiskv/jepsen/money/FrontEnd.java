@@ -8,12 +8,9 @@ import javax.sql.DataSource;
 
 /** The API through which a service's databases take part in two-phase commit. Thread-safe. */
 interface FrontEnd {
-    /** The front end of a process, and the jars that it runs on. */
+    /** The jars that a process runs on. */
     enum Kind {
-        JTA,
-        /** The deprecated {@code Transactions.database}. */
-        RELEASED,
-        /** The same on the jars of an older build, which may have no JTA manager. */
+        THIS_BUILD,
         OLD_BUILD
     }
 

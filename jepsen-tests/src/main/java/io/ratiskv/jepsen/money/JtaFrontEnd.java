@@ -12,10 +12,7 @@ import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import javax.sql.DataSource;
 
-/**
- * Takes part through {@link JtaTransactions}. No other class of a service may refer to JTA, because they also run on the
- * jars of an older build.
- */
+/** Takes part through {@link JtaTransactions}. */
 final class JtaFrontEnd implements FrontEnd {
     /** One payment in this many is declined with {@code setRollbackOnly}. */
     private static final int DECLINED_EVERY = 20;

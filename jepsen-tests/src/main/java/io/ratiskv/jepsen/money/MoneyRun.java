@@ -42,8 +42,8 @@ import java.util.stream.Stream;
  * killed, and databases switch over to their replicas. The services then get time to finish, and {@link MoneyChecks}
  * examines the result.
  *
- * <p>One service uses the JTA manager, and the other the released API. They exchange these roles after half of the
- * planned duration, each at its next restart, and so also recover what the other kind has left prepared.
+ * <p>If the plan has an old build, one service runs on its jars. The services exchange their builds after half of the
+ * planned duration, each at its next restart, and so also recover what the other build has left prepared.
  */
 public final class MoneyRun implements AutoCloseable {
     /** The maximum time for which a branch may stay prepared after the last fault, once all processes are up. */
@@ -121,7 +121,7 @@ public final class MoneyRun implements AutoCloseable {
      * @param interval the time between two faults
      * @param isExhaustive whether the run is extended until each service has halted at each of its steps. Without a
      *     mutant, it is always extended until every other fault has occurred
-     * @param oldBuild the build on whose jars the service with the released API runs; empty for this build
+     * @param oldBuild the build on whose jars one service runs; empty for this build
      */
     public record Plan(
             Databases databases,
@@ -133,11 +133,11 @@ public final class MoneyRun implements AutoCloseable {
             Sabotage sabotage,
             Optional<Distribution> oldBuild) {
         private FrontEnd.Kind kindOf(String service, boolean isExchanged) {
-            return service.equals(Transfer.A) == isExchanged ? released() : FrontEnd.Kind.JTA;
+            return service.equals(Transfer.A) == isExchanged ? otherKind() : FrontEnd.Kind.THIS_BUILD;
         }
 
-        private FrontEnd.Kind released() {
-            return oldBuild.isPresent() ? FrontEnd.Kind.OLD_BUILD : FrontEnd.Kind.RELEASED;
+        private FrontEnd.Kind otherKind() {
+            return oldBuild.isPresent() ? FrontEnd.Kind.OLD_BUILD : FrontEnd.Kind.THIS_BUILD;
         }
     }
 
@@ -145,7 +145,7 @@ public final class MoneyRun implements AutoCloseable {
      * The result of a run.
      *
      * @param commitsByKinds the two-phase commits that are done, by the kinds of the calling and the called service
-     * @param missingPairs the pairs of different kinds that have completed no two-phase commit
+     * @param missingPairs the pairs of kinds that have completed no two-phase commit
      * @param deaths how often services halted at each step
      * @param faults how often each of the other faults was injected
      * @param missingFaults the faults and halts that never occurred
@@ -334,11 +334,11 @@ public final class MoneyRun implements AutoCloseable {
         return Duration.ofNanos(System.nanoTime() - begun);
     }
 
-    /** The services exchange their front ends once, so the first pair must have committed by then. */
+    /** The services exchange their builds once, so the first pair must have committed by then. */
     private boolean isHalfDone(long lastedNanos) {
         return lastedNanos > plan.lasting().toNanos() / 2
                 && (plan.sabotage() != Sabotage.NONE
-                        || !missingPairs().contains(MoneyProcess.pair(FrontEnd.Kind.JTA, plan.released())));
+                        || !missingPairs().contains(MoneyProcess.pair(FrontEnd.Kind.THIS_BUILD, plan.otherKind())));
     }
 
     private boolean isAnyAddressStale() {
@@ -385,8 +385,9 @@ public final class MoneyRun implements AutoCloseable {
     private List<String> missingPairs() {
         Map<String, Integer> commits = service(Transfer.A).commitsByKinds();
         return Stream.of(
-                        MoneyProcess.pair(FrontEnd.Kind.JTA, plan.released()),
-                        MoneyProcess.pair(plan.released(), FrontEnd.Kind.JTA))
+                        MoneyProcess.pair(FrontEnd.Kind.THIS_BUILD, plan.otherKind()),
+                        MoneyProcess.pair(plan.otherKind(), FrontEnd.Kind.THIS_BUILD))
+                .distinct()
                 .filter(pair -> !commits.containsKey(pair))
                 .toList();
     }

@@ -55,7 +55,8 @@ final class Participant {
     Participant(Transactions transactions, FrontEnd.Kind kind, Map<String, DataSource> pools) {
         this.transactions = transactions;
         this.kind = kind;
-        this.frontEnd = kind == FrontEnd.Kind.JTA ? new JtaFrontEnd(transactions) : new ReleasedFrontEnd(transactions);
+        this.frontEnd = DeprecatedFrontEnd.ifPresent(transactions).orElseGet(() -> new JtaFrontEnd(transactions));
+        System.out.println("using " + frontEnd.getClass().getSimpleName());
         this.pools = Map.copyOf(pools);
         pools.forEach((place, pool) -> databases.put(place, frontEnd.database(place, pool)));
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Runs the money transfers under faults. {@code -Dmoney.seconds} sets the minimum duration, and {@code -Dold.build} the
- * build on whose jars the service with the released API runs. {@code FaultsIT} in the transactions module kills the
+ * build on whose jars one service runs. {@code FaultsIT} in the transactions module kills the
  * root at each step and takes only seconds.
  */
 class MoneyIT {

@@ -10,8 +10,8 @@ import io.ratiskv.client.TxnResult;
 import io.ratiskv.client.internal.local.BodyResult;
 import io.ratiskv.transactions.BranchFinisher.FinishResult;
 import io.ratiskv.transactions.internal.database.UnpreparableException;
-import io.ratiskv.transactions.internal.jdbc.Participant;
 import io.ratiskv.transactions.internal.jdbc.UnjoinedRequest;
+import io.ratiskv.transactions.internal.jta.GlobalEnlistment;
 import io.ratiskv.transactions.internal.records.Decision;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
@@ -40,7 +40,7 @@ final class Coordinator implements AutoCloseable {
     private final Parallel databases = new Parallel();
 
     /** This process's part in one database. */
-    private record Part(RecoveryWorker recoveryWorker, Participant branch, BranchName name) {
+    private record Part(RecoveryWorker recoveryWorker, GlobalEnlistment branch, BranchName name) {
         Duration timeLeft() {
             return Duration.ofMillis(name.deadlineMillis() - System.currentTimeMillis());
         }
@@ -153,7 +153,7 @@ final class Coordinator implements AutoCloseable {
 
     /** Rolls back what is not prepared, and records an abort so that other services need not wait for the timeout. */
     void abort(OpenTransaction t, String reason) {
-        t.branches().values().forEach(Participant::release);
+        t.branches().values().forEach(GlobalEnlistment::release);
         // A call without a vote may have left branches. A called service leaves them to the root, because a proxy may
         // still repeat its request with success.
         boolean lacksVote = t.context().call().isEmpty() && t.calls().isOpen();
@@ -180,7 +180,7 @@ final class Coordinator implements AutoCloseable {
         }
     }
 
-    /** Ends the local transactions, and returns the parts to commit. Databases that were only read are omitted. */
+    /** Ends the work in the databases, and returns the parts to commit. Databases that were only read are omitted. */
     private List<Part> sealed(OpenTransaction t) {
         String refusal = t.isExpired(System.currentTimeMillis()) ? "it has timed out" : t.refusal();
         if (refusal != null) {
@@ -194,7 +194,7 @@ final class Coordinator implements AutoCloseable {
         }
         t.branches().forEach((recoveryWorker, branch) -> closeConnections(t, recoveryWorker, branch));
         List<Part> parts = new ArrayList<>();
-        for (Map.Entry<RecoveryWorker, Participant> used : t.branches().entrySet()) {
+        for (Map.Entry<RecoveryWorker, GlobalEnlistment> used : t.branches().entrySet()) {
             try {
                 if (used.getValue().seal()) {
                     parts.add(new Part(used.getKey(), used.getValue(), t.branchName(used.getKey())));
@@ -229,7 +229,7 @@ final class Coordinator implements AutoCloseable {
         return parts;
     }
 
-    private static void closeConnections(OpenTransaction t, RecoveryWorker recoveryWorker, Participant branch) {
+    private static void closeConnections(OpenTransaction t, RecoveryWorker recoveryWorker, GlobalEnlistment branch) {
         String refusal;
         try {
             refusal = branch.closeConnections();

@@ -2,10 +2,10 @@ package io.ratiskv.transactions;
 
 import io.ratiskv.transactions.internal.jdbc.BranchDataSource;
 import io.ratiskv.transactions.internal.jta.Enlistment;
-import io.ratiskv.transactions.internal.jta.GlobalEnlistment;
 import jakarta.transaction.Status;
 import java.sql.SQLException;
 import java.util.Collection;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A JTA transaction in which several databases, the store and called services take part. */
@@ -34,7 +34,7 @@ final class GlobalJtaTransaction extends JtaTransaction {
     @Override
     BranchDataSource.Source source(RecoveryWorker database) throws SQLException {
         try {
-            return t.participant(database, name -> new GlobalEnlistment(database.database(), name, this));
+            return t.branch(database, this);
         } catch (NotPreparableException e) {
             // The other parts must not commit, even if the application catches this.
             markForRollback(String.valueOf(e.getMessage()));
@@ -44,7 +44,7 @@ final class GlobalJtaTransaction extends JtaTransaction {
 
     @Override
     Collection<Enlistment> enlistments() {
-        return t.branches().values().stream().map(Enlistment.class::cast).toList();
+        return List.copyOf(t.branches().values());
     }
 
     @Override
@@ -70,20 +70,19 @@ final class GlobalJtaTransaction extends JtaTransaction {
 
     @Override
     void commitWork() {
-        engine.commit(t, this, same -> true);
+        engine.commit(this, same -> true);
     }
 
     @Override
     void rollBackWork() {
-        engine.rollBack(t, this);
+        engine.rollBack(this);
     }
 
     /**
-     * A transaction that changes nothing here may never get a decision in the store. Interposed synchronizations are those
-     * of persistence providers, to which its outcome then makes no difference.
+     * Called when this service has voted. A transaction that changes nothing here may never get a decision in the store.
+     * Interposed synchronizations are those of persistence providers, to which its outcome then makes no difference.
      */
-    @Override
-    public void voted(boolean hasBranches) {
+    void voted(boolean hasBranches) {
         prepared();
         if (!hasBranches) {
             synchronizations.completeInterposed(Status.STATUS_COMMITTED);

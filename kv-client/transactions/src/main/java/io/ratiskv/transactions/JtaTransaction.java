@@ -17,7 +17,7 @@ import javax.transaction.xa.XAResource;
 import org.jspecify.annotations.Nullable;
 
 /** The states, synchronizations and exceptions of Jakarta Transactions, for a global or a local transaction. */
-abstract sealed class JtaTransaction implements Transaction, Enlistment.Terms, Demarcation
+abstract sealed class JtaTransaction implements Transaction, Enlistment.Terms
         permits GlobalJtaTransaction, LocalJtaTransaction {
     static final String MARKED = "it was marked for rollback";
 
@@ -48,7 +48,7 @@ abstract sealed class JtaTransaction implements Transaction, Enlistment.Terms, D
     abstract @Nullable String doom();
 
     /**
-     * Both call the methods of {@link Demarcation}.
+     * Both call {@link #leave} and {@link #ended}.
      *
      * @throws TransactionException unless it has committed
      */
@@ -123,8 +123,8 @@ abstract sealed class JtaTransaction implements Transaction, Enlistment.Terms, D
         }
     }
 
-    @Override
-    public final void beforeCompletion() {
+    /** The application's work has ended without an exception. The thread is still in the transaction. */
+    final void beforeCompletion() {
         try {
             synchronizations.beforeCompletion(() -> getStatus() == Status.STATUS_ACTIVE);
         } catch (Exception e) {
@@ -132,8 +132,8 @@ abstract sealed class JtaTransaction implements Transaction, Enlistment.Terms, D
         }
     }
 
-    @Override
-    public void leave() {
+    /** The thread leaves the transaction. Idempotent. */
+    final void leave() {
         if (status == Status.STATUS_ACTIVE) {
             status = getStatus() == Status.STATUS_ACTIVE ? Status.STATUS_PREPARING : Status.STATUS_ROLLING_BACK;
             manager.associate(null);
@@ -150,8 +150,7 @@ abstract sealed class JtaTransaction implements Transaction, Enlistment.Terms, D
      * Persistence providers unlock and evict cache entries in their interposed synchronizations. If they did that
      * before a branch has ended, a reader would cache the rows that its commit then replaces.
      */
-    @Override
-    public final void ended(TransactionOutcome outcome) {
+    final void ended(TransactionOutcome outcome) {
         status = status(outcome);
         OpenTransaction t = global();
         if (t != null

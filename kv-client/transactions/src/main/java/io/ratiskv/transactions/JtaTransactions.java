@@ -88,39 +88,28 @@ public final class JtaTransactions implements TransactionManager, UserTransactio
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<Duration> timeouts = ThreadLocal.withInitial(() -> Duration.ZERO);
 
-    private JtaTransactions(Transactions engine) {
+    JtaTransactions(Transactions engine) {
         this.engine = engine;
     }
 
-    /**
-     * Returns the manager of these transactions; always the same one.
-     *
-     * @throws IllegalStateException if a database has been registered with {@code Transactions.database}
-     */
+    /** Returns the manager of these transactions; always the same one. */
     public static JtaTransactions of(Transactions transactions) {
-        return ((Blocks) transactions.blocks(() -> new JtaTransactions(transactions).new Blocks())).manager();
+        return transactions.jta();
     }
 
-    private final class Blocks implements Demarcation.Blocks {
-        JtaTransactions manager() {
-            return JtaTransactions.this;
+    /** @throws IllegalStateException if a block cannot start on this thread */
+    void checkNone() {
+        if (current.get() != null) {
+            throw new IllegalStateException("a global transaction cannot start inside a local one, such as that of a"
+                    + " @Transactional method, whose work would commit independently: start the global one first");
         }
+    }
 
-        @Override
-        public void checkNone() {
-            if (current.get() != null) {
-                throw new IllegalStateException(
-                        "a global transaction cannot start inside a local one, such as that of a"
-                                + " @Transactional method, whose work would commit independently: start the global one first");
-            }
-        }
-
-        @Override
-        public Demarcation enter(OpenTransaction t) {
-            JtaTransaction block = new GlobalJtaTransaction(manager(), engine, t, Options.GLOBAL, true);
-            associate(block);
-            return block;
-        }
+    /** Makes a block the JTA transaction of its thread. */
+    GlobalJtaTransaction enter(OpenTransaction t) {
+        GlobalJtaTransaction block = new GlobalJtaTransaction(this, engine, t, Options.GLOBAL, true);
+        associate(block);
+        return block;
     }
 
     /**
@@ -148,7 +137,7 @@ public final class JtaTransactions implements TransactionManager, UserTransactio
      *     of the service
      */
     public DataSource database(String name, DataSource pool, String inboxTable) {
-        RecoveryWorker database = engine.register(name, pool, inboxTable, true);
+        RecoveryWorker database = engine.register(name, pool, inboxTable);
         return new BranchDataSource(pool, () -> {
             JtaTransaction transaction = current.get();
             if (transaction == null) {

@@ -1,20 +1,17 @@
 package io.ratiskv.transactions;
 
 import io.ratiskv.client.KvClient;
-import java.util.stream.Stream;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Transaction;
 import io.ratiskv.client.internal.local.ForwardingTransaction;
 import io.ratiskv.transactions.RemoteCalls.Context;
 import io.ratiskv.transactions.internal.ThreadTransactions;
-import io.ratiskv.transactions.internal.deferred.Branch;
-import io.ratiskv.transactions.internal.deferred.LocalScopes;
-import io.ratiskv.transactions.internal.jdbc.Participant;
+import io.ratiskv.transactions.internal.jta.Enlistment;
+import io.ratiskv.transactions.internal.jta.GlobalEnlistment;
 import io.ratiskv.transactions.internal.jta.TransactionParts;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,13 +29,13 @@ import org.jspecify.annotations.Nullable;
  * services, and its work in the store.
  */
 final class OpenTransaction extends ForwardingTransaction
-        implements GlobalTransaction, LocalScopes, TransactionParts, ThreadTransactions.Running {
+        implements GlobalTransaction, TransactionParts, ThreadTransactions.Running {
     private final KvClient client;
     private final Context context;
     private final @Nullable StoreWork store;
     private final RemoteCalls calls;
     private final Callbacks callbacks;
-    private final Map<RecoveryWorker, Participant> branches = new LinkedHashMap<>();
+    private final Map<RecoveryWorker, GlobalEnlistment> branches = new LinkedHashMap<>();
     private final Map<RecoveryWorker, BranchName> branchNames = new ConcurrentHashMap<>();
     private final Set<RecoveryWorker> unconfirmed = ConcurrentHashMap.newKeySet();
     private final Supplier<TransactionId> numbers;
@@ -81,62 +79,17 @@ final class OpenTransaction extends ForwardingTransaction
     }
 
     /** Returns the branches in the order in which their databases were first used. */
-    Map<RecoveryWorker, Participant> branches() {
+    Map<RecoveryWorker, GlobalEnlistment> branches() {
         return branches;
     }
 
     /** Returns the database's branch, and starts it if necessary. */
-    Participant participant(RecoveryWorker recoveryWorker, Function<Participant.Name, Participant> start)
-            throws SQLException {
+    GlobalEnlistment branch(RecoveryWorker recoveryWorker, Enlistment.Terms terms) throws SQLException {
         recoveryWorker.open();
         synchronized (branches) {
-            return branches.computeIfAbsent(recoveryWorker, used -> start.apply(() -> nameForServer(used)));
+            return branches.computeIfAbsent(
+                    recoveryWorker, used -> new GlobalEnlistment(used.database(), () -> nameForServer(used), terms));
         }
-    }
-
-    @Override
-    public Scope open() {
-        int remote = calls.branches().size();
-        long stored = storeChanges();
-        Map<Branch, Branch.Activity> before = new HashMap<>();
-        branches.values().forEach(participant -> {
-            if (participant instanceof Branch branch) {
-                before.put(branch, branch.activity());
-            }
-        });
-        return own -> {
-            if (calls.branches().size() > remote) {
-                refuseRollback("a call that has changed the database of another service");
-            } else if (storeChanges() > stored) {
-                refuseRollback("a write to the store");
-            } else {
-                branches.forEach((database, participant) -> {
-                    if (participant instanceof Branch branch
-                            && !branch.equals(own)
-                            && hasWritten(branch, before.getOrDefault(branch, Branch.Activity.NONE))) {
-                        refuseRollback("a write to database '" + database.database() + "'");
-                    }
-                });
-            }
-        };
-    }
-
-    private long storeChanges() {
-        return store == null ? 0 : store.changes();
-    }
-
-    private static boolean hasWritten(Branch branch, Branch.Activity since) {
-        try {
-            return branch.hasWrittenSince(since);
-        } catch (SQLException e) {
-            Transactions.LOG.log(
-                    Level.DEBUG, "a database that cannot tell whether it has written counts as changed", e);
-            return true;
-        }
-    }
-
-    private void refuseRollback(String content) {
-        refuse("a local transaction was rolled back, but contained " + content + ", which cannot be undone alone");
     }
 
     /** The first call assigns the name, and may wait for the store. */
@@ -203,7 +156,7 @@ final class OpenTransaction extends ForwardingTransaction
 
     @Override
     public boolean hasChangesElsewhere() {
-        return !calls.branches().isEmpty() || storeChanges() > 0;
+        return !calls.branches().isEmpty() || (store != null && store.changes() > 0);
     }
 
     @Override
@@ -212,7 +165,8 @@ final class OpenTransaction extends ForwardingTransaction
             String refused = branch.refusal();
             if (refused != null
                     && Stream.concat(Stream.of(failure), Stream.of(failure.getSuppressed()))
-                            .noneMatch(known -> String.valueOf(known.getMessage()).contains(refused))) {
+                            .noneMatch(
+                                    known -> String.valueOf(known.getMessage()).contains(refused))) {
                 failure.addSuppressed(
                         new NotPreparableException("database '" + recoveryWorker.database() + "': " + refused, null));
             }
@@ -269,7 +223,7 @@ final class OpenTransaction extends ForwardingTransaction
     void expire() {
         refuse("it has timed out");
         synchronized (branches) {
-            branches.values().forEach(Participant::expire);
+            branches.values().forEach(GlobalEnlistment::expire);
         }
     }
 

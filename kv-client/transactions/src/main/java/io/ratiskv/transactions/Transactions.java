@@ -7,7 +7,6 @@ import io.ratiskv.client.internal.kv.LinearizableReads;
 import io.ratiskv.transactions.RemoteCalls.Context;
 import io.ratiskv.transactions.internal.ThreadTransactions;
 import io.ratiskv.transactions.internal.database.Database;
-import io.ratiskv.transactions.internal.deferred.Branch;
 import io.ratiskv.transactions.internal.jdbc.BranchDataSource;
 import io.ratiskv.transactions.internal.jdbc.UnjoinedRequest;
 import java.sql.SQLException;
@@ -19,7 +18,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -82,8 +80,7 @@ public final class Transactions implements AutoCloseable {
     @SuppressWarnings("ThreadLocalUsage") // Each instance tracks its own transactions.
     private final ThreadLocal<@Nullable OpenTransaction> current = new ThreadLocal<>();
 
-    /** Set if the databases take part through JTA. */
-    private volatile Demarcation.@Nullable Blocks blocks;
+    private final JtaTransactions jta = new JtaTransactions(this);
 
     private final AtomicBoolean hasWarnedOfOtherThread = new AtomicBoolean();
 
@@ -147,68 +144,8 @@ public final class Transactions implements AutoCloseable {
         return new Transactions(store, namespace, group, metrics, Timing.STANDARD);
     }
 
-    /**
-     * Registers a database as a participant, and returns the {@code DataSource} that the application must use for it.
-     * Inside a transaction, its connections take part in that transaction, whether they are used through JDBC, Spring
-     * or JPA. Outside a transaction they behave like the pool's own connections, and cannot be used in a transaction
-     * that starts later.
-     *
-     * <p>The first transaction creates the table {@code inbox} in the database (see
-     * {@link io.ratiskv.client.recipes.JdbcInbox}), which is after the application's migrations have run. Each
-     * transaction leaves a row in that table for a week. One connection of the pool is reserved for finishing prepared
-     * transactions.
-     *
-     * @param name the name of the database; all instances that use it must use this name, and no other database may
-     *     have it
-     * @param pool the application's connection pool
-     * @throws NotPreparableException if the database responds and cannot take part; if it does not respond now, the
-     *     first connection inside a transaction throws this exception instead
-     * @deprecated Frameworks act on a local commit that may still be rolled back. Use
-     *     {@link JtaTransactions#database(String, DataSource)}; "Switching to the JTA manager" in
-     *     {@code docs/operate/upgrading.md} has the steps.
-     */
-    @Deprecated(since = "0.4")
-    public DataSource database(String name, DataSource pool) {
-        return database(name, pool, INBOX);
-    }
-
-    /**
-     * Like {@link #database(String, DataSource)}, with another name for the inbox table.
-     *
-     * @param inboxTable letters, digits and underscores, optionally with a schema; it must be the same in all instances
-     *     of the service
-     * @deprecated Use {@link JtaTransactions#database(String, DataSource, String)}.
-     */
-    @Deprecated(since = "0.4")
-    public DataSource database(String name, DataSource pool, String inboxTable) {
-        if (blocks != null) {
-            throw new IllegalStateException("these transactions have a JTA manager, so register the database there");
-        }
-        RecoveryWorker recoveryWorker = register(name, pool, inboxTable, false);
-        return new BranchDataSource(pool, () -> {
-            OpenTransaction t = current.get();
-            if (t == null) {
-                warnOfOtherThread();
-                return null;
-            }
-            return t.participant(
-                    recoveryWorker,
-                    branch -> new Branch(
-                            recoveryWorker.database(), branch, t.context().deadlineMillis(), t));
-        });
-    }
-
-    synchronized Demarcation.Blocks blocks(Supplier<Demarcation.Blocks> manager) {
-        Demarcation.Blocks known = blocks;
-        if (known == null) {
-            if (!recoveryWorkers.isEmpty()) {
-                throw new IllegalStateException("databases " + recoveryWorkers.keySet() + " are registered with"
-                        + " Transactions.database; register all of them with the JTA manager instead");
-            }
-            known = manager.get();
-            blocks = known;
-        }
-        return known;
+    JtaTransactions jta() {
+        return jta;
     }
 
     void afterEarlierBranches(Runnable action) {
@@ -229,7 +166,7 @@ public final class Transactions implements AutoCloseable {
         }
     }
 
-    RecoveryWorker register(String name, DataSource pool, String inboxTable, boolean isForJta) {
+    RecoveryWorker register(String name, DataSource pool, String inboxTable) {
         BranchName.checkName("database", name);
         if (!TABLE_NAME.matcher(inboxTable).matches()) {
             throw new InvalidArgumentException(
@@ -243,7 +180,7 @@ public final class Transactions implements AutoCloseable {
             throw new InvalidArgumentException("database", "'" + name + "' is already registered");
         }
         try {
-            if (isForJta && database.isRouted()) {
+            if (database.isRouted()) {
                 throw new NotPreparableException(
                         "database '" + name + "' cannot take part: its DataSource routes between others. Register each"
                                 + " target under a name of its own, and route between the registered ones",
@@ -260,7 +197,7 @@ public final class Transactions implements AutoCloseable {
         } catch (RuntimeException e) {
             boolean lacksSetting =
                     e.getCause() instanceof SQLException cause && NOT_SUPPORTED.equals(cause.getSQLState());
-            if (!isForJta || !lacksSetting) {
+            if (!lacksSetting) {
                 recoveryWorkers.remove(name);
                 throw e;
             }
@@ -316,21 +253,13 @@ public final class Transactions implements AutoCloseable {
         }
         checkNoLocalTransaction();
         OpenTransaction t = open(timeout);
-        return commit(t, enter(t), work);
+        return commit(jta.enter(t), work);
     }
 
     private void checkNoLocalTransaction() {
-        Demarcation.Blocks jta = blocks;
-        if (jta != null) {
-            jta.checkNone();
-        }
+        jta.checkNone();
         SpringTransactions.checkNone();
         BranchDataSource.checkNoLocalTransaction();
-    }
-
-    private Demarcation enter(OpenTransaction t) {
-        Demarcation.Blocks jta = blocks;
-        return jta == null ? Demarcation.NONE : jta.enter(t);
     }
 
     /** Starts a transaction, which {@link #commit} or {@link #rollBack} must end. */
@@ -346,14 +275,14 @@ public final class Transactions implements AutoCloseable {
     }
 
     /** Runs the last work of a transaction, and commits. */
-    <T extends @Nullable Object, E extends Exception> T commit(
-            OpenTransaction t, Demarcation demarcation, TransactionWork<T, E> work) throws E {
+    <T extends @Nullable Object, E extends Exception> T commit(GlobalJtaTransaction block, TransactionWork<T, E> work)
+            throws E {
         TransactionOutcome[] outcome = {TransactionOutcome.ROLLED_BACK};
         try {
-            return within(t, demarcation, work, ending -> {
+            return within(block, work, () -> {
                 outcome[0] = TransactionOutcome.UNDECIDED;
                 try {
-                    coordinator.commit(ending);
+                    coordinator.commit(block.global());
                     outcome[0] = TransactionOutcome.COMMITTED;
                 } catch (TransactionException e) {
                     outcome[0] = outcomeOf(e);
@@ -361,24 +290,26 @@ public final class Transactions implements AutoCloseable {
                 }
             });
         } finally {
-            ended(t, demarcation, outcome[0]);
+            ended(block, outcome[0]);
         }
     }
 
-    void rollBack(OpenTransaction t, Demarcation demarcation) {
-        demarcation.leave();
+    void rollBack(GlobalJtaTransaction block) {
+        OpenTransaction t = block.global();
+        block.leave();
         t.calls().seal();
         maintenance.ended(t);
         try {
             coordinator.abort(t, "it was rolled back");
         } finally {
-            ended(t, demarcation, TransactionOutcome.ROLLED_BACK);
+            ended(block, TransactionOutcome.ROLLED_BACK);
         }
     }
 
-    private void ended(OpenTransaction t, Demarcation demarcation, TransactionOutcome outcome) {
+    private void ended(GlobalJtaTransaction block, TransactionOutcome outcome) {
+        OpenTransaction t = block.global();
         metrics.ended(outcome, Duration.ofNanos(System.nanoTime() - t.begunNanos()));
-        demarcation.ended(outcome);
+        block.ended(outcome);
         t.callbacks().run(outcome);
     }
 
@@ -449,43 +380,39 @@ public final class Transactions implements AutoCloseable {
         String[] vote = new String[1];
         OpenTransaction t = new OpenTransaction(client, context, null, names::next);
         maintenance.begun(t);
-        Demarcation demarcation = enter(t);
+        GlobalJtaTransaction block = jta.enter(t);
         try {
-            T result = within(t, demarcation, work, ending -> vote[0] = prepare(ending, demarcation));
+            T result = within(block, work, () -> vote[0] = prepare(block));
             return new Joined<>(result, vote[0]);
         } catch (Throwable e) {
             // Without a vote, nothing of this block can commit.
-            demarcation.ended(TransactionOutcome.ROLLED_BACK);
+            block.ended(TransactionOutcome.ROLLED_BACK);
             t.callbacks().run(TransactionOutcome.ROLLED_BACK);
             throw e;
         }
     }
 
-    private String prepare(OpenTransaction t, Demarcation demarcation) {
+    private String prepare(GlobalJtaTransaction block) {
+        OpenTransaction t = block.global();
         List<BranchName> branches = coordinator.prepare(t);
-        demarcation.voted(!branches.isEmpty());
+        block.voted(!branches.isEmpty());
         if (t.callbacks().seal()) {
             outcomes.await(t.context(), t.callbacks(), branches);
         }
         return RemoteCalls.vote(t.context(), branches);
     }
 
-    private interface End {
-        void end(OpenTransaction t);
-    }
-
     private <T extends @Nullable Object, E extends Exception> T within(
-            OpenTransaction t, Demarcation demarcation, TransactionWork<T, E> work, End end) throws E {
+            GlobalJtaTransaction block, TransactionWork<T, E> work, Runnable end) throws E {
+        OpenTransaction t = block.global();
         boolean ended = false;
-        associate(t);
         try {
             T result = work.call(t);
             t.returned(result);
-            demarcation.beforeCompletion();
-            demarcation.leave();
-            associate(null);
+            block.beforeCompletion();
+            block.leave();
             t.calls().seal();
-            end.end(t);
+            end.run();
             ended = true;
             return result;
         } catch (Throwable e) {
@@ -497,8 +424,7 @@ public final class Transactions implements AutoCloseable {
             }
             throw e;
         } finally {
-            demarcation.leave();
-            associate(null);
+            block.leave();
             t.calls().seal();
             maintenance.ended(t);
             if (!ended) {

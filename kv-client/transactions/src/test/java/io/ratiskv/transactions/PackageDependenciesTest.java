@@ -42,14 +42,11 @@ final class PackageDependenciesTest {
 
     /** The one exception is {@code IdGenerators}, which recognizes the class that asks for a connection. */
     @Test
-    void the_jta_manager_depends_on_neither_the_deprecated_front_end_nor_the_call_stack() {
+    void the_jta_manager_does_not_depend_on_the_call_stack() {
         noClasses()
                 .that()
-                .haveNameMatching(".*\\.(\\w*Jta\\w*|\\w*Enlistment|Handle|Synchronizations|Demarcation)(\\$.*)?")
+                .haveNameMatching(".*\\.(\\w*Jta\\w*|\\w*Enlistment|Handle|Synchronizations)(\\$.*)?")
                 .should()
-                .dependOnClassesThat()
-                .resideInAPackage(INTERNAL + ".deferred")
-                .orShould()
                 .dependOnClassesThat()
                 .belongToAnyOf(StackWalker.class, StackTraceElement.class)
                 .check(CLASSES);

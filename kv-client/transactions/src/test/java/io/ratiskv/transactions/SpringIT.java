@@ -267,14 +267,27 @@ class SpringIT extends DatabaseFixture {
         Long id = tx.call(t -> {
             stock.take("apple");
             Long order = orders.add("apple");
-            orders.rename(order, "green apple");
             assertThat(stock.amount("apple")).isEqualTo(9);
             t.put("orders/last", order.toString());
             return order;
         });
         assertThat(stock.amount("apple")).isEqualTo(9);
-        assertThat(orders.item(id)).isEqualTo("green apple");
+        assertThat(orders.item(id)).isEqualTo("apple");
         assertThat(db.get("orders/last").orElseThrow().valueText()).isEqualTo(id.toString());
+    }
+
+    /** Spring flushes no persistence context before the commit, so the methods must share one. */
+    @Test
+    void the_methods_inside_one_transactional_scope_of_a_block_see_each_others_entities() {
+        TransactionTemplate scope = new TransactionTemplate(spring.getBean(PlatformTransactionManager.class));
+
+        Long id = tx.call(t -> scope.execute(status -> {
+            Long order = orders.add("apple");
+            orders.rename(order, "green apple");
+            return order;
+        }));
+
+        assertThat(orders.item(id)).isEqualTo("green apple");
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.ratiskv.transactions.internal.database;
 
 import io.ratiskv.transactions.internal.DaemonThreads;
 import io.ratiskv.transactions.internal.database.Sessions.Restore;
-import io.ratiskv.transactions.internal.jdbc.Participant;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -33,7 +32,6 @@ public final class BranchSession {
 
     private final Connection connection;
     private final SharedSession sql;
-    private final SessionSettings settings;
     private final boolean poolAutoCommit;
     private volatile @Nullable Statement running;
 
@@ -44,18 +42,22 @@ public final class BranchSession {
 
     private boolean isReleased;
 
+    /** Supplies the name under which a branch is prepared; always the same one. */
+    @FunctionalInterface
+    public interface Name {
+        String get() throws SQLException;
+    }
+
     private BranchSession(Connection connection, SharedSession sql) throws SQLException {
         this.connection = connection;
         this.sql = sql;
-        this.settings = new SessionSettings(sql);
         this.poolAutoCommit = connection.getAutoCommit();
         if (poolAutoCommit) {
             connection.setAutoCommit(false);
         }
     }
 
-    /** @param name null for a session that is never prepared */
-    public static BranchSession borrow(Database database, Participant.@Nullable Name name) throws SQLException {
+    public static BranchSession borrow(Database database, Name name) throws SQLException {
         Connection connection = database.pool().getConnection();
         try {
             return new BranchSession(connection, database.dialect(connection).share(connection, name));
@@ -71,14 +73,6 @@ public final class BranchSession {
 
     public SharedSession sql() {
         return sql;
-    }
-
-    public SessionSettings settings() {
-        return settings;
-    }
-
-    public boolean poolAutoCommit() {
-        return poolAutoCommit;
     }
 
     /** @param statement null when it has ended */
@@ -162,7 +156,7 @@ public final class BranchSession {
             return;
         }
         try (Restore network = Sessions.limit(connection, ROLLBACK_WAIT_MAX)) {
-            sql.reset(settings);
+            sql.reset();
             Sessions.setAutoCommit(connection, poolAutoCommit);
         } catch (SQLException | RuntimeException e) {
             // The server rolls back when the session ends. Druid throws NullPointerException for one that it took back.

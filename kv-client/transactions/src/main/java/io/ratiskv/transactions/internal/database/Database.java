@@ -1,6 +1,5 @@
 package io.ratiskv.transactions.internal.database;
 
-import io.ratiskv.transactions.internal.jdbc.Participant;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -32,8 +31,6 @@ public final class Database {
     private final Sessions sessions;
     private volatile @Nullable Dialect dialect;
     private volatile @Nullable Identity accepted;
-    private volatile @Nullable Routes routes;
-    private volatile boolean areRoutesKnown;
 
     /**
      * @param inbox name of the inbox table, which must be valid in SQL as it is
@@ -60,21 +57,9 @@ public final class Database {
         return sessions;
     }
 
-    Sessions sessionsOf(DataSource target) {
-        return new Sessions(name, target, timeout);
-    }
-
     /** Whether the pool chooses between several others. */
     public boolean isRouted() throws SQLException {
-        return routes().isPresent();
-    }
-
-    public Optional<Routes> routes() throws SQLException {
-        if (!areRoutesKnown) {
-            routes = Routes.of(this).orElse(null);
-            areRoutesKnown = true;
-        }
-        return Optional.ofNullable(routes);
+        return Routes.isRouter(pool);
     }
 
     /** The configured name of the inbox table. */
@@ -156,7 +141,7 @@ public final class Database {
         return known != null && known.isLockTimeout(e);
     }
 
-    /** Whether this failure of {@link Participant#prepare} or {@link Participant#commit} proves that the branch is rolled back. */
+    /** Whether this failure of {@link Dialect#prepare} or {@link Dialect#commit} proves that the branch is rolled back. */
     public boolean isRejection(SQLException e) {
         Dialect known = dialect;
         return e instanceof WrongServerException

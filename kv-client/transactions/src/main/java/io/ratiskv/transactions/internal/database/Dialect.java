@@ -1,12 +1,10 @@
 package io.ratiskv.transactions.internal.database;
 
-import io.ratiskv.transactions.internal.jdbc.Participant;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The SQL of two-phase commit for one kind of server. {@link Database} describes the methods that have its names.
@@ -27,8 +25,7 @@ public interface Dialect {
     /** Selects the rows of branches in the inbox table. */
     String OF_TRANSACTIONS = "id LIKE 'kv:%'";
 
-    /** @param name null for a session that is never prepared */
-    SharedSession share(Connection session, Participant.@Nullable Name name) throws SQLException;
+    SharedSession share(Connection session, BranchSession.Name name) throws SQLException;
 
     Optional<Identity> identify(Connection session, boolean creates) throws SQLException;
 

@@ -1,7 +1,6 @@
 package io.ratiskv.transactions.internal.database;
 
 import io.ratiskv.transactions.internal.database.Sessions.Restore;
-import io.ratiskv.transactions.internal.jdbc.Participant;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -21,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -67,12 +65,8 @@ final class MysqlDialect implements Dialect {
     }
 
     @Override
-    public SharedSession share(Connection session, Participant.@Nullable Name name) throws SQLException {
-        return new MysqlSession(
-                database.name(),
-                session,
-                xid(session, name == null ? "kv-local:" + UUID.randomUUID() : name.get()),
-                isCancelable);
+    public SharedSession share(Connection session, BranchSession.Name name) throws SQLException {
+        return new MysqlSession(database.name(), session, xid(session, name.get()), isCancelable);
     }
 
     private String xid(Connection session, String branch) throws SQLException {

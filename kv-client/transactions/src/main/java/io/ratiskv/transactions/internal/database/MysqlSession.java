@@ -3,42 +3,29 @@ package io.ratiskv.transactions.internal.database;
 import io.ratiskv.transactions.internal.jdbc.JdbcProxy;
 import io.ratiskv.transactions.internal.sql.MysqlCommands;
 import io.ratiskv.transactions.internal.sql.SqlCommand;
-import io.ratiskv.transactions.internal.sql.SqlCommand.Kind;
 import java.lang.System.Logger.Level;
-import java.nio.charset.StandardCharsets;
-import java.sql.BatchUpdateException;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Shares a MySQL or MariaDB session. All work runs in an XA transaction, in which the server refuses every statement
  * that would commit, also in stored procedures.
  *
- * <p>The server does not report what a transaction has written, so that is inferred from the statements. In doubt they
- * count as writes.
+ * <p>The server does not report what a transaction has written, so every branch needs a decision.
  */
 final class MysqlSession implements SharedSession {
     private static final System.Logger LOG = System.getLogger("io.ratiskv.transactions");
 
-    private static final String ROLE = "role";
-    private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?");
+    private static final String SAVEPOINT = "SAVEPOINT ratis_kv_end";
     private static final String READ_ONLY_TRANSACTION = "25006";
     private static final String TRANSACTION_ROLLBACK = "40000";
 
@@ -71,8 +58,8 @@ final class MysqlSession implements SharedSession {
     /** Why the server has rolled back the XA transaction. */
     private @Nullable SQLException loss;
 
-    private Effects ofTransaction = new Effects();
-    private Effects ofLocal = new Effects();
+    /** Inferred from the statements; true in doubt. */
+    private boolean mayHaveWritten;
     /** The counts before the XA transaction's first stored program; null if it has run none. */
     private @Nullable Map<String, String> controlCounts;
 
@@ -81,26 +68,17 @@ final class MysqlSession implements SharedSession {
     private boolean isReadOnlyPending;
 
     private boolean hasReachedReplica;
-    private boolean hasChangedRole;
+    /** Null unless the application has selected another. */
+    private @Nullable Schemas originalSchemas;
 
     /** {@link Connection#TRANSACTION_NONE} until it is needed. */
     private int poolIsolation = Connection.TRANSACTION_NONE;
     /** {@link Connection#TRANSACTION_NONE} while the session has the pool's level. */
     private int changedIsolation = Connection.TRANSACTION_NONE;
 
-    /** What statements may have done. */
-    private static final class Effects {
-        boolean hasWritten;
-        /** The names that queries have used like functions. */
-        final Set<String> functions = new HashSet<>();
-
-        void add(SqlCommand command) {
-            hasWritten |= command.kind() == Kind.WRITE || command.kind() == Kind.QUERY;
-            if (command.kind() == Kind.READ && !command.name().isEmpty()) {
-                functions.add(command.name());
-            }
-        }
-    }
+    /** @param ofDriver the driver's own record. MySQL's runs a statement in the schema that this named at its creation */
+    private record Schemas(
+            @Nullable String ofDriver, @Nullable String ofServer) {}
 
     MysqlSession(String database, Connection connection, String xid, boolean isCancelable) {
         this.isCancelable = isCancelable;
@@ -110,23 +88,17 @@ final class MysqlSession implements SharedSession {
     }
 
     @Override
-    public boolean undoesFailedStatements() {
-        return true;
-    }
-
-    @Override
     public boolean hasTransactionalSettings() {
         return false;
     }
 
     @Override
-    public List<SqlCommand> commands(String sql, Map<Integer, String> parameters) {
+    public List<SqlCommand> commands(String sql) {
         return MysqlCommands.of(sql);
     }
 
     @Override
     public void begin(int isolation, boolean readOnly) throws SQLException {
-        rollBack();
         setIsolation(isolation);
         if (readOnly) {
             // This applies to the next transaction only, so none may be open.
@@ -160,31 +132,10 @@ final class MysqlSession implements SharedSession {
     }
 
     @Override
-    public void beginLocal(boolean setsSavepoint, boolean readOnly) throws SQLException {
-        checkNotAborted();
-        if (setsSavepoint) {
-            setSavepoint();
-        }
-        ofLocal = new Effects();
-        isReadOnly = readOnly;
-    }
-
-    /** Replaces the previous one. */
-    private void setSavepoint() throws SQLException {
-        try {
-            update(SAVEPOINT);
-        } catch (SQLException e) {
-            throw e.getErrorCode() == MysqlErrors.NOT_SUPPORTED_BY_ENGINE
-                    ? new UnpreparableException(NO_SAVEPOINTS, e)
-                    : e;
-        }
-    }
-
-    @Override
     public @Nullable Object execute(List<SqlCommand> commands, JdbcProxy.Call call) throws Throwable {
         checkNotAborted();
         // The server cannot make a part of a transaction read-only.
-        if (commands.size() == 1 && commands.get(0).kind() == Kind.READ_ONLY) {
+        if (commands.equals(List.of(SqlCommand.READ_ONLY))) {
             isReadOnly = true;
             return null;
         }
@@ -195,18 +146,15 @@ final class MysqlSession implements SharedSession {
             controlCounts = readControlCounts();
         }
         // A statement that the driver reports as failed may have succeeded, for example just before its timeout.
-        commands.forEach(ofTransaction::add);
-        Object result;
+        mayHaveWritten |= commands.stream().anyMatch(command -> switch (command.kind()) {
+            case QUERY, PROGRAM, WRITE -> true;
+            case NEUTRAL, READ_ONLY, REFUSED -> false;
+        });
         try {
-            result = call.call();
+            return call.call();
         } catch (SQLException e) {
-            if (e instanceof BatchUpdateException || !commands.equals(List.of(SqlCommand.WRITE))) {
-                commands.forEach(ofLocal::add);
-            }
             throw explained(e);
         }
-        commands.forEach(ofLocal::add);
-        return result;
     }
 
     private Map<String, String> readControlCounts() throws SQLException {
@@ -229,7 +177,7 @@ final class MysqlSession implements SharedSession {
                     e);
         }
         if (code == MysqlErrors.XA_TEMPORARY_TABLE) {
-            return new UnpreparableException(MysqlCommands.TEMPORARY_TABLE.name(), e);
+            return new UnpreparableException(MysqlCommands.TEMPORARY_TABLE.refusal(), e);
         }
         hasReachedReplica |= MysqlErrors.isReadOnlyServer(e);
         if (rollsBackTransaction(e)) {
@@ -260,56 +208,19 @@ final class MysqlSession implements SharedSession {
 
     @Override
     public void exposed() {
-        ofTransaction.hasWritten = true;
-    }
-
-    @Override
-    public @Nullable SQLException loss() {
-        SQLException cause = loss;
-        return cause == null
-                ? null
-                : new SQLTransactionRollbackException(
-                        "the server has rolled back all work of this transaction in the database: "
-                                + cause.getMessage(),
-                        Objects.requireNonNullElse(cause.getSQLState(), TRANSACTION_ROLLBACK),
-                        cause.getErrorCode(),
-                        cause);
+        mayHaveWritten = true;
     }
 
     @Override
     public void checkNotAborted() throws SQLException {
-        SQLException lost = loss();
-        if (lost != null) {
-            throw lost;
+        SQLException cause = loss;
+        if (cause != null) {
+            throw new SQLTransactionRollbackException(
+                    "the server has rolled back all work of this transaction in the database: " + cause.getMessage(),
+                    Objects.requireNonNullElse(cause.getSQLState(), TRANSACTION_ROLLBACK),
+                    cause.getErrorCode(),
+                    cause);
         }
-    }
-
-    @Override
-    public boolean isAborted(SQLException e) {
-        return loss != null;
-    }
-
-    /** Only checks the transaction: the next savepoint replaces this one. */
-    @Override
-    public void releaseSavepoint() throws SQLException {
-        checkNotAborted();
-    }
-
-    @Override
-    public void rollBackToSavepoint() throws SQLException {
-        try {
-            update("ROLLBACK TO " + SAVEPOINT);
-        } catch (SQLException e) {
-            if (e.getErrorCode() != MysqlErrors.UNKNOWN_SAVEPOINT && e.getErrorCode() != MysqlErrors.XA_WRONG_STATE) {
-                throw e;
-            }
-            loss = e;
-        }
-    }
-
-    @Override
-    public void useUnknownSavepoint() throws SQLException {
-        update("RELEASE SAVEPOINT `(not set in this local transaction)`");
     }
 
     @Override
@@ -317,26 +228,18 @@ final class MysqlSession implements SharedSession {
         checkNotAborted();
         update("XA END " + xid);
         update("XA COMMIT " + xid + " ONE PHASE");
-        ended();
+        isActive = false;
     }
 
-    @Override
-    public void rollBack() throws SQLException {
+    private void rollBack() throws SQLException {
         if (isActive) {
             if (!rollBack(connection, xid)) {
                 LOG.log(
                         Level.WARNING,
                         "a transaction in database '" + database + "' is rolled back, but " + NOT_TRANSACTIONAL);
             }
-            ended();
+            isActive = false;
         }
-    }
-
-    private void ended() {
-        isActive = false;
-        loss = null;
-        controlCounts = null;
-        ofTransaction = new Effects();
     }
 
     /**
@@ -381,70 +284,35 @@ final class MysqlSession implements SharedSession {
 
     /** Only a rollback reveals changes that cannot be rolled back, so this rolls back nothing. */
     @Override
-    public @Nullable String endWork(SessionSettings settings) throws SQLException {
+    public @Nullable String endWork() throws SQLException {
         checkNotAborted();
-        // The pool's role inserts the inbox row.
-        settings.apply(Map.of());
-        if (!ofTransaction.hasWritten && ofTransaction.functions.isEmpty()) {
+        restoreSchemas();
+        if (!mayHaveWritten) {
             return null;
         }
         try (Statement statement = connection.createStatement()) {
-            setSavepoint();
+            statement.executeUpdate(SAVEPOINT);
             statement.executeUpdate("ROLLBACK TO " + SAVEPOINT);
             if (!isComplete(statement)) {
                 return NOT_TRANSACTIONAL;
             }
-        } catch (UnpreparableException e) {
-            return e.getMessage();
+        } catch (SQLException e) {
+            if (e.getErrorCode() != MysqlErrors.NOT_SUPPORTED_BY_ENGINE) {
+                throw e;
+            }
+            return NO_SAVEPOINTS;
         }
         return controlCounts == null || controlCounts.equals(readControlCounts()) ? null : HIDDEN_REFUSAL;
     }
 
     @Override
     public void handOver() {
-        ended();
+        isActive = false;
     }
 
     @Override
-    public boolean hasWritten() throws SQLException {
-        return mayHaveWritten(ofLocal);
-    }
-
-    @Override
-    public boolean hasWrittenSinceSavepoint() throws SQLException {
-        return mayHaveWritten(ofLocal);
-    }
-
-    @Override
-    public boolean reportsWrites() {
-        return false;
-    }
-
-    /** At level SERIALIZABLE, reads take locks. */
-    @Override
-    public boolean needsDecision() throws SQLException {
-        return mayHaveWritten(ofTransaction) || isolation() == Connection.TRANSACTION_SERIALIZABLE;
-    }
-
-    /** Any stored function may write, whatever its declaration says. The catalog shows only those that the current role may call. */
-    private boolean mayHaveWritten(Effects effects) throws SQLException {
-        if (effects.hasWritten || effects.functions.isEmpty()) {
-            return effects.hasWritten;
-        }
-        if (hasChangedRole) {
-            return true;
-        }
-        try (PreparedStatement select = connection.prepareStatement(
-                "SELECT 1 FROM information_schema.routines WHERE routine_type <> 'PROCEDURE' AND routine_name IN ("
-                        + String.join(", ", Collections.nCopies(effects.functions.size(), "?")) + ")")) {
-            int index = 0;
-            for (String function : effects.functions) {
-                select.setString(++index, function);
-            }
-            try (ResultSet found = select.executeQuery()) {
-                return found.next();
-            }
-        }
+    public boolean needsDecision() {
+        return true;
     }
 
     @Override
@@ -452,8 +320,7 @@ final class MysqlSession implements SharedSession {
         return changedIsolation == Connection.TRANSACTION_NONE ? defaultIsolation() : changedIsolation;
     }
 
-    @Override
-    public int defaultIsolation() throws SQLException {
+    private int defaultIsolation() throws SQLException {
         if (poolIsolation == Connection.TRANSACTION_NONE) {
             poolIsolation = connection.getTransactionIsolation();
         }
@@ -461,77 +328,35 @@ final class MysqlSession implements SharedSession {
     }
 
     @Override
-    public @Nullable String schemaValue(@Nullable String schema) {
-        return schema;
-    }
-
-    @Override
-    public @Nullable String setting(String name) throws SQLException {
-        if (name.equals(DRIVER_SCHEMA)) {
-            String schema = connection.getSchema();
-            return schema == null ? connection.getCatalog() : schema;
+    public void selectSchema(boolean isCatalog, @Nullable String schema, JdbcProxy.Call call) throws Throwable {
+        if (originalSchemas == null) {
+            String ofDriver = connection.getSchema();
+            originalSchemas = new Schemas(
+                    ofDriver == null ? connection.getCatalog() : ofDriver, value(connection, "SELECT DATABASE()"));
         }
-        return value(
-                connection,
-                switch (name) {
-                    case SqlCommand.SCHEMA -> "SELECT DATABASE()";
-                    case ROLE -> "SELECT CURRENT_ROLE()";
-                    default -> "SELECT @@session." + MysqlInbox.quote(name);
-                });
-    }
-
-    /** Every setting lasts for the session, so it is {@link #reset} that restores the original values. */
-    @Override
-    public void assign(List<Assignment> assignments) throws SQLException {
-        List<Assignment> ordered = new ArrayList<>(assignments);
-        // The driver also changes the server's database, which may have to differ from its own.
-        ordered.sort(Comparator.comparing(assignment -> !assignment.name().equals(DRIVER_SCHEMA)));
-        for (Assignment assignment : ordered) {
-            if (assignment.isLocal()) {
-                assign(assignment.name(), assignment.value());
-            }
-        }
-    }
-
-    private void assign(String name, @Nullable String value) throws SQLException {
-        switch (name) {
-            case SqlCommand.SCHEMA, DRIVER_SCHEMA -> use(name, value);
-            case ROLE -> {
-                hasChangedRole = true;
-                update("SET ROLE " + roles(value));
-            }
-            default -> update("SET SESSION " + MysqlInbox.quote(name) + " = " + literal(value));
-        }
-    }
-
-    /** MySQL returns a list that is quoted as the SQL mode demands, and MariaDB one name. */
-    private static String roles(@Nullable String current) {
-        if (current == null || current.equals("NONE")) {
-            return "NONE";
-        }
-        return current.startsWith("`") || current.startsWith("\"") ? current : MysqlInbox.quote(current);
+        call.call();
     }
 
     /** A session cannot return to having no default database. */
-    private void use(String setting, @Nullable String schema) throws SQLException {
-        if (schema != null && setting.equals(SqlCommand.SCHEMA)) {
-            update("USE " + MysqlInbox.quote(schema));
-        } else if (schema != null) {
+    private void restoreSchemas() throws SQLException {
+        Schemas original = originalSchemas;
+        if (original == null) {
+            return;
+        }
+        if (original.ofDriver() != null) {
             // The driver ignores one of these two calls.
-            connection.setCatalog(schema);
-            connection.setSchema(schema);
+            connection.setCatalog(original.ofDriver());
+            connection.setSchema(original.ofDriver());
         }
-    }
-
-    private static String literal(@Nullable String value) {
-        if (value == null || NUMBER.matcher(value).matches()) {
-            return String.valueOf(value);
+        // The driver has also changed the server's database, which may have to differ from its own.
+        if (original.ofServer() != null) {
+            update("USE " + MysqlInbox.quote(original.ofServer()));
         }
-        return "CONVERT(X'" + HexFormat.of().formatHex(value.getBytes(StandardCharsets.UTF_8)) + "' USING utf8mb4)";
+        originalSchemas = null;
     }
 
     @Override
-    public void reset(SessionSettings settings) throws SQLException {
+    public void reset() throws SQLException {
         if (hasReachedReplica) {
             // After a failover, a new connection may reach the new primary.
             throw new WrongServerException(
@@ -541,7 +366,7 @@ final class MysqlSession implements SharedSession {
             throw new SQLException("the session is left with the mode of a transaction that did not begin");
         }
         rollBack();
-        settings.apply(Map.of());
+        restoreSchemas();
         setIsolation(Connection.TRANSACTION_NONE);
         if (!connection.getAutoCommit()) {
             // A query outside the XA transaction may have begun an ordinary one.

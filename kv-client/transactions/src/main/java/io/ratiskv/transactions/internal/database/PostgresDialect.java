@@ -1,7 +1,6 @@
 package io.ratiskv.transactions.internal.database;
 
 import io.ratiskv.transactions.internal.database.Sessions.Restore;
-import io.ratiskv.transactions.internal.jdbc.Participant;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Two-phase commit on PostgreSQL, with {@code PREPARE TRANSACTION}. A proxy may send each statement to another server,
@@ -62,7 +60,7 @@ final class PostgresDialect implements Dialect {
     }
 
     @Override
-    public SharedSession share(Connection session, Participant.@Nullable Name branch) {
+    public SharedSession share(Connection session, BranchSession.Name branch) {
         return new PostgresSession(session);
     }
 

@@ -9,32 +9,23 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Shares a PostgreSQL session. The server itself reports what a transaction has written. */
 final class PostgresSession implements SharedSession {
-    private static final String IN_FAILED_TRANSACTION = "25P02";
+    private static final String SEARCH_PATH = "search_path";
 
     private static final String OWN_LOCKS = "pg_catalog.pg_locks WHERE pid = pg_catalog.pg_backend_pid()";
     private static final String HAS_XID = "pg_catalog.txid_current_if_assigned() IS NOT NULL";
 
     private final Connection connection;
-    /** The savepoint of a local transaction is released together with the next one, which saves a round trip. */
-    private boolean hasSavepoint;
+    private boolean hasChangedSchema;
 
     PostgresSession(Connection connection) {
         this.connection = connection;
-    }
-
-    @Override
-    public boolean undoesFailedStatements() {
-        return false;
     }
 
     @Override
@@ -43,15 +34,15 @@ final class PostgresSession implements SharedSession {
     }
 
     @Override
-    public List<SqlCommand> commands(String sql, Map<Integer, String> parameters) {
-        return PostgresCommands.of(sql, parameters);
+    public List<SqlCommand> commands(String sql) {
+        return PostgresCommands.of(sql);
     }
 
     @Override
     public void begin(int isolation, boolean readOnly) throws SQLException {
         if (isolation != Connection.TRANSACTION_NONE) {
             // The driver may have begun a transaction for a query of its own.
-            rollBack();
+            connection.rollback();
             execute("SET TRANSACTION ISOLATION LEVEL " + SharedSession.isolationName(isolation));
         }
         if (readOnly) {
@@ -64,92 +55,30 @@ final class PostgresSession implements SharedSession {
         return call.call();
     }
 
+    /** The driver's own method would set the search path for the session, beyond the transaction. */
     @Override
-    public boolean isAborted(SQLException e) {
-        return IN_FAILED_TRANSACTION.equals(e.getSQLState());
-    }
-
-    @Override
-    public @Nullable String schemaValue(@Nullable String schema) {
-        return schema == null ? null : '"' + schema.replace("\"", "\"\"") + '"';
-    }
-
-    @Override
-    public void beginLocal(boolean setsSavepoint, boolean readOnly) throws SQLException {
-        if (!setsSavepoint) {
+    public void selectSchema(boolean isCatalog, @Nullable String schema, JdbcProxy.Call call) throws Throwable {
+        if (isCatalog) {
+            call.call();
             return;
         }
-        execute((hasSavepoint ? "RELEASE " + SAVEPOINT + "; " : "")
-                + SAVEPOINT
-                + (readOnly ? "; SET TRANSACTION READ ONLY" : ""));
-        hasSavepoint = true;
-    }
-
-    @Override
-    public void releaseSavepoint() throws SQLException {
-        execute("RELEASE " + SAVEPOINT);
-        hasSavepoint = false;
-    }
-
-    @Override
-    public void rollBackToSavepoint() throws SQLException {
-        execute("ROLLBACK TO " + SAVEPOINT);
-    }
-
-    @Override
-    public void useUnknownSavepoint() throws SQLException {
-        execute("RELEASE SAVEPOINT \"(not set in this local transaction)\"");
+        hasChangedSchema = true;
+        String path = schema == null ? null : '"' + schema.replace("\"", "\"\"") + '"';
+        try (PreparedStatement statement = connection.prepareStatement("SELECT pg_catalog.set_config('" + SEARCH_PATH
+                + "', ?, true); " + searchPathNotice(Integer.toHexString(Objects.hashCode(path))))) {
+            statement.setString(1, path);
+            statement.execute();
+        }
     }
 
     @Override
     public void commit() throws SQLException {
-        hasSavepoint = false;
         connection.commit();
-    }
-
-    @Override
-    public void rollBack() throws SQLException {
-        hasSavepoint = false;
-        connection.rollback();
     }
 
     @Override
     public void checkNotAborted() throws SQLException {
         execute("SELECT 1");
-    }
-
-    /** Advancing a sequence does not count: no rollback undoes it. */
-    @Override
-    public boolean hasWritten() throws SQLException {
-        return ask("SELECT CASE WHEN " + HAS_XID + " THEN (SELECT bool_and(relkind = 'S') IS NOT TRUE"
-                + " FROM pg_catalog.pg_class WHERE oid IN (SELECT relation FROM " + OWN_LOCKS
-                + " AND mode NOT IN ('AccessShareLock', 'SIReadLock'))) ELSE false END");
-    }
-
-    /** A subtransaction that writes gets an ID and locks it; the rollback releases that lock. */
-    @Override
-    public boolean hasWrittenSinceSavepoint() throws SQLException {
-        String count = "SELECT CASE WHEN " + HAS_XID + " THEN (SELECT count(*) FROM " + OWN_LOCKS
-                + " AND locktype = 'transactionid') ELSE 0 END";
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(count + "; ROLLBACK TO " + SAVEPOINT + "; " + count);
-            long before = number(statement);
-            statement.getMoreResults();
-            statement.getMoreResults();
-            return number(statement) < before;
-        }
-    }
-
-    private static long number(Statement statement) throws SQLException {
-        try (ResultSet row = statement.getResultSet()) {
-            row.next();
-            return row.getLong(1);
-        }
-    }
-
-    @Override
-    public boolean reportsWrites() {
-        return true;
     }
 
     @Override
@@ -159,24 +88,15 @@ final class PostgresSession implements SharedSession {
     }
 
     @Override
-    public int isolation() throws SQLException {
-        return showIsolation("transaction_isolation");
-    }
-
-    @Override
-    public int defaultIsolation() throws SQLException {
-        return showIsolation("default_transaction_isolation");
-    }
-
-    @Override
     public int effective(int isolation) {
         return Math.max(isolation, Connection.TRANSACTION_READ_COMMITTED);
     }
 
     /** Uses SHOW, which takes no snapshot, so that the level can still be changed. */
-    private int showIsolation(String setting) throws SQLException {
+    @Override
+    public int isolation() throws SQLException {
         try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SHOW " + setting)) {
+                ResultSet row = statement.executeQuery("SHOW transaction_isolation")) {
             row.next();
             return switch (row.getString(1).toLowerCase(Locale.ROOT)) {
                 case "serializable" -> Connection.TRANSACTION_SERIALIZABLE;
@@ -187,46 +107,13 @@ final class PostgresSession implements SharedSession {
         }
     }
 
-    /** Null if the setting is not defined. */
     @Override
-    public @Nullable String setting(String name) throws SQLException {
-        try (PreparedStatement select = connection.prepareStatement("SELECT pg_catalog.current_setting(?, true)")) {
-            select.setString(1, name);
-            try (ResultSet row = select.executeQuery()) {
-                row.next();
-                return row.getString(1);
-            }
-        }
-    }
-
-    /** Takes one round trip. A null value stands for the default. */
-    @Override
-    public void assign(List<Assignment> assignments) throws SQLException {
-        List<String> commands =
-                new ArrayList<>(Collections.nCopies(assignments.size(), "SELECT pg_catalog.set_config(?, ?, ?)"));
-        for (Assignment assignment : assignments) {
-            if (assignment.name().equals(SqlCommand.SCHEMA)) {
-                commands.add(searchPathNotice(Integer.toHexString(Objects.hashCode(assignment.value()))));
-            }
-        }
-        try (PreparedStatement statement = connection.prepareStatement(String.join("; ", commands))) {
-            int index = 0;
-            for (Assignment assignment : assignments) {
-                statement.setString(++index, assignment.name());
-                statement.setString(++index, assignment.value());
-                statement.setBoolean(++index, assignment.isLocal());
-            }
-            statement.execute();
-        }
-    }
-
-    @Override
-    public void reset(SessionSettings settings) throws SQLException {
-        rollBack();
-        if (settings.hasChanged(SqlCommand.SCHEMA)) {
+    public void reset() throws SQLException {
+        connection.rollback();
+        if (hasChangedSchema) {
             // Notifies the driver that the end of the transaction has restored the search path.
             execute(searchPathNotice("restored"));
-            rollBack();
+            connection.rollback();
         }
     }
 
@@ -235,7 +122,7 @@ final class PostgresSession implements SharedSession {
      * may differ between schemas, when it sends a SET of the search path whose text differs from the previous one.
      */
     private static String searchPathNotice(String tag) {
-        return "SET LOCAL /* " + tag + " */ " + SqlCommand.SCHEMA + " FROM CURRENT";
+        return "SET LOCAL /* " + tag + " */ " + SEARCH_PATH + " FROM CURRENT";
     }
 
     /** Also cancels COPY and fetches, if the driver is pgJDBC, which this library does not depend on. */

@@ -4,7 +4,7 @@
  *
  * <p>Invariant: the database's list of prepared transactions determines a branch's state, never an error of the driver.
  *
- * <p>Not here: the connections that the application gets ({@code jta}, {@code deferred}).
+ * <p>Not here: the connections that the application gets ({@code jta}).
  */
 @NullMarked
 package io.ratiskv.transactions.internal.database;

@@ -55,9 +55,9 @@ public final class BranchDataSource implements DataSource {
         }
     }
 
-    /** Whether a commit on this connection takes effect only with a transaction across databases. */
+    /** Whether the connection belongs to a global transaction. */
     public static boolean takesPart(Connection connection) throws SQLException {
-        return connection.isWrapperFor(Participant.class);
+        return connection.isWrapperFor(Source.class);
     }
 
     @Override

@@ -1,17 +1,13 @@
 package io.ratiskv.transactions.internal.jdbc;
 
 /**
- * Recognizes the table generators of Spring and Hibernate. They commit on a connection of their own, because they
- * must not hand out a range of ids that a rollback would release.
+ * Recognizes Spring's table generator. It commits on a connection of its own, because it must not hand out a range of
+ * ids that a rollback would release. Hibernate's generators suspend the transaction instead.
  *
- * <p>JDBC has no way to express this request, so they are recognized by their class. The connection of any other caller
- * takes part in the transaction.
+ * <p>JDBC has no way to express this request, so it is recognized by its class. The connection of any other caller takes
+ * part in the transaction.
  */
 public final class IdGenerators {
-    /** Hibernate uses this class only without JTA; with JTA, it suspends the transaction. */
-    public static final String HIBERNATE_ISOLATION =
-            "org.hibernate.resource.transaction.backend.jdbc.internal.JdbcIsolationDelegate";
-
     private static final String SPRING_GENERATOR =
             "org.springframework.jdbc.support.incrementer.MySQLMaxValueIncrementer";
 
@@ -29,6 +25,6 @@ public final class IdGenerators {
                 .walk(stack -> stack.limit(DEPTH_MAX)
                         .map(StackWalker.StackFrame::getClassName)
                         .takeWhile(caller -> !caller.equals(SPRING_CONNECTIONS))
-                        .anyMatch(caller -> caller.equals(SPRING_GENERATOR) || caller.equals(HIBERNATE_ISOLATION)));
+                        .anyMatch(SPRING_GENERATOR::equals));
     }
 }

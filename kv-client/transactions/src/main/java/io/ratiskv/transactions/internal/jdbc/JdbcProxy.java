@@ -1,6 +1,5 @@
 package io.ratiskv.transactions.internal.jdbc;
 
-import io.ratiskv.transactions.internal.sql.PostgresCommands;
 import io.ratiskv.transactions.internal.sql.SqlCommand;
 import java.io.InputStream;
 import java.lang.reflect.InvocationHandler;
@@ -20,7 +19,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Types;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +71,7 @@ public final class JdbcProxy implements InvocationHandler {
         Connection proxy();
 
         /** Classifies SQL; called only by the supplier that {@link #execute} receives. */
-        List<SqlCommand> commands(String sql, Map<Integer, String> parameters);
+        List<SqlCommand> commands(String sql);
 
         /**
          * Makes a call that executes SQL.
@@ -82,9 +80,6 @@ public final class JdbcProxy implements InvocationHandler {
          */
         @Nullable
         Object execute(@Nullable Statement statement, Supplier<List<SqlCommand>> commands, Call call) throws Throwable;
-
-        /** Called within {@link #execute}, directly before the driver gets this SQL. Throws to refuse it. */
-        default void check(List<String> sql) throws SQLException {}
 
         /** Any other call has failed. It may have involved the server, as fetching rows does. */
         void failed();
@@ -100,8 +95,6 @@ public final class JdbcProxy implements InvocationHandler {
     /** The SQL of a prepared statement. */
     private final @Nullable String sql;
 
-    private final boolean recordsParameters;
-    private final Map<Integer, String> parameters = new HashMap<>();
     private final List<String> batch = new ArrayList<>();
 
     private JdbcProxy(Owner owner, Object target, @Nullable Object statement, @Nullable String sql) {
@@ -109,7 +102,6 @@ public final class JdbcProxy implements InvocationHandler {
         this.target = target;
         this.statement = statement;
         this.sql = sql;
-        this.recordsParameters = sql != null && PostgresCommands.dependsOnParameters(sql);
     }
 
     /** Calls a method of the driver's connection, and wraps the result. */
@@ -225,15 +217,14 @@ public final class JdbcProxy implements InvocationHandler {
             throw e;
         }
         if (target instanceof Statement) {
-            recordInput(name, args);
+            recordBatch(name, args);
         }
         return result;
     }
 
-    private Call checked(List<String> texts, Call call) {
+    private static Call checked(List<String> texts, Call call) {
         return () -> {
             UnjoinedRequest.check(texts);
-            owner.check(texts);
             return call.call();
         };
     }
@@ -267,35 +258,24 @@ public final class JdbcProxy implements InvocationHandler {
                 : target instanceof PreparedStatement && method.getName().endsWith("MetaData");
     }
 
-    private void recordInput(String method, Object[] args) {
+    private void recordBatch(String method, Object[] args) {
         if (method.equals("addBatch") && args.length == 1) {
             batch.add((String) args[0]);
         } else if (method.equals("clearBatch")) {
             batch.clear();
-        } else if (recordsParameters
-                && method.startsWith("set")
-                && args.length > 1
-                && args[0] instanceof Integer index) {
-            if (args[1] instanceof String || args[1] instanceof Boolean) {
-                parameters.put(index, args[1].toString());
-            } else {
-                parameters.remove(index);
-            }
         }
     }
 
     private List<SqlCommand> commands(String method, Object[] args) {
         if (args.length > 0 && args[0] instanceof String text) {
-            return owner.commands(text, Map.of());
+            return owner.commands(text);
         }
         if (sql != null) {
-            return owner.commands(sql, parameters);
+            return owner.commands(sql);
         }
         if (!method.endsWith("Batch")) {
             return List.of(SqlCommand.QUERY);
         }
-        return batch.stream()
-                .flatMap(text -> owner.commands(text, Map.of()).stream())
-                .toList();
+        return batch.stream().flatMap(text -> owner.commands(text).stream()).toList();
     }
 }

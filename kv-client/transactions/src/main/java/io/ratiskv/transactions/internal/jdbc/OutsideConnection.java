@@ -8,7 +8,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Supplier;
@@ -103,7 +102,7 @@ final class OutsideConnection implements InvocationHandler, JdbcProxy.Owner {
     }
 
     @Override
-    public List<SqlCommand> commands(String sql, Map<Integer, String> parameters) {
+    public List<SqlCommand> commands(String sql) {
         return List.of();
     }
 

@@ -1,6 +1,6 @@
 package io.ratiskv.transactions.internal.jdbc;
 
-import io.ratiskv.transactions.internal.sql.RowAccess;
+import io.ratiskv.transactions.internal.sql.SqlWrites;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -52,9 +52,7 @@ public final class UnjoinedRequest implements AutoCloseable {
     }
 
     static void check(List<String> sql) throws SQLException {
-        // The kind of server is not known outside a global transaction, so either dialect counts.
-        if (CURRENT.get() != null
-                && (RowAccess.of(sql, true).writes() || RowAccess.of(sql, false).writes())) {
+        if (CURRENT.get() != null && sql.stream().anyMatch(SqlWrites::isWrite)) {
             Optional<String> refusal = refuseWrite();
             if (refusal.isPresent()) {
                 throw new SQLException(refusal.get(), "25000");

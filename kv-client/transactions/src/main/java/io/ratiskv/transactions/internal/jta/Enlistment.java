@@ -12,7 +12,6 @@ import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.sql.Statement;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +62,7 @@ public abstract sealed class Enlistment implements BranchDataSource.Source permi
     /** Borrows the physical connection and begins its transaction, unless that has happened. */
     abstract Connection physical() throws SQLException;
 
-    abstract List<SqlCommand> commands(String sql, Map<Integer, String> parameters);
+    abstract List<SqlCommand> commands(String sql);
 
     abstract @Nullable Object execute(
             @Nullable Statement statement, Supplier<List<SqlCommand>> commands, JdbcProxy.Call call) throws Throwable;

@@ -2,19 +2,16 @@ package io.ratiskv.transactions.internal.jta;
 
 import io.ratiskv.transactions.internal.database.BranchSession;
 import io.ratiskv.transactions.internal.database.Database;
-import io.ratiskv.transactions.internal.database.SessionSettings;
 import io.ratiskv.transactions.internal.database.Sessions.Restore;
 import io.ratiskv.transactions.internal.database.SharedSession;
 import io.ratiskv.transactions.internal.database.UnpreparableException;
 import io.ratiskv.transactions.internal.jdbc.JdbcProxy;
-import io.ratiskv.transactions.internal.jdbc.Participant;
 import io.ratiskv.transactions.internal.sql.SqlCommand;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,16 +19,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A database's branch of a global JTA transaction. SQL text is examined only to refuse what would end the server's
  * transaction, and to skip the question whether a branch has written. No branch is left out because of its text.
+ * Used by one thread, except for {@link #expire}.
  */
-public final class GlobalEnlistment extends Enlistment implements Participant {
-    static final String NO_SAVEPOINTS =
-            "a global transaction has no savepoints, because a rollback to one would not undo"
-                    + " its other parts: remove the savepoint or the nested transaction";
-
-    private static final String NO_TRANSACTION_CONTROL =
-            "SQL text cannot begin or end a transaction inside a JTA transaction: remove the statement";
-
-    private final Name name;
+public final class GlobalEnlistment extends Enlistment {
+    private final BranchSession.Name name;
     private volatile @Nullable BranchSession session;
     private volatile boolean isExpired;
     private boolean hasWritten;
@@ -40,7 +31,7 @@ public final class GlobalEnlistment extends Enlistment implements Participant {
 
     private @Nullable String currentSchema;
 
-    public GlobalEnlistment(Database database, Name name, Terms terms) {
+    public GlobalEnlistment(Database database, BranchSession.Name name, Terms terms) {
         super(database, terms);
         this.name = name;
     }
@@ -75,8 +66,8 @@ public final class GlobalEnlistment extends Enlistment implements Participant {
     }
 
     @Override
-    List<SqlCommand> commands(String sql, Map<Integer, String> parameters) {
-        return session().sql().commands(sql, parameters);
+    List<SqlCommand> commands(String sql) {
+        return session().sql().commands(sql);
     }
 
     @Override
@@ -86,13 +77,9 @@ public final class GlobalEnlistment extends Enlistment implements Participant {
         List<SqlCommand> commands = sql.get();
         for (SqlCommand command : commands) {
             switch (command.kind()) {
-                case REFUSED ->
-                    throw refuse(
-                            command.equals(SqlCommand.TRANSACTION_CONTROL) ? NO_TRANSACTION_CONTROL : command.name());
-                case UNSUPPORTED -> throw refuse(command.name());
-                case SAVEPOINT, ROLLBACK_TO, RELEASE -> throw refuse(NO_SAVEPOINTS);
+                case REFUSED -> throw refuse(command.refusal());
                 case WRITE -> hasWritten = true;
-                case NEUTRAL, READ, QUERY, SET, SET_LOCAL, READ_ONLY -> {}
+                case NEUTRAL, QUERY, PROGRAM, READ_ONLY -> {}
             }
         }
         BranchSession current = session();
@@ -112,22 +99,11 @@ public final class GlobalEnlistment extends Enlistment implements Participant {
 
     /** Selects a schema until the transaction ends, and returns the value for {@link #checkSchema}. */
     String selectSchema(boolean isCatalog, @Nullable String schema, JdbcProxy.Call call) throws Throwable {
-        SharedSession sql = session().sql();
-        SessionSettings settings = session().settings();
         if (originalSchema == null) {
             originalSchema = readSchema();
             currentSchema = originalSchema;
         }
-        if (!sql.hasTransactionalSettings()) {
-            for (String setting : List.of(SharedSession.DRIVER_SCHEMA, SqlCommand.SCHEMA)) {
-                settings.changed(setting, settings.original(setting));
-            }
-            call.call();
-        } else if (isCatalog) {
-            call.call();
-        } else {
-            settings.set(SqlCommand.SCHEMA, sql.schemaValue(schema));
-        }
+        session().sql().selectSchema(isCatalog, schema, call);
         String selected = readSchema();
         currentSchema = selected;
         return selected;
@@ -156,7 +132,7 @@ public final class GlobalEnlistment extends Enlistment implements Participant {
         session().sql().exposed();
     }
 
-    @Override
+    /** The transaction has timed out: stops its statements and releases its locks, unless it is sealed. Never waits. */
     public void expire() {
         isExpired = true;
         BranchSession current = session;
@@ -165,7 +141,11 @@ public final class GlobalEnlistment extends Enlistment implements Participant {
         }
     }
 
-    @Override
+    /**
+     * Closes the connections that the application has left open.
+     *
+     * @return what the application must change before the transaction can commit; null if nothing
+     */
     public @Nullable String closeConnections() throws SQLException {
         closeHandles();
         if (refusal() != null || session == null) {
@@ -174,16 +154,21 @@ public final class GlobalEnlistment extends Enlistment implements Participant {
         if (mayBeAborted) {
             session().sql().checkNotAborted();
         }
-        return session().sql().endWork(session().settings());
+        return session().sql().endWork();
     }
 
-    @Override
+    /**
+     * Ends the work, after {@link #closeConnections}. A branch that is known to have only read is committed immediately,
+     * which validates its reads at isolation level SERIALIZABLE.
+     *
+     * @return whether {@link #prepare} or {@link #commit} must follow
+     */
     public boolean seal() throws SQLException {
         if (session == null) {
             return false;
         }
         SharedSession sql = session().sql();
-        if (terms.isReadOnly() || (sql.reportsWrites() && !hasWritten && !sql.needsDecision())) {
+        if (terms.isReadOnly() || (!hasWritten && !sql.needsDecision())) {
             sql.commit();
             return false;
         }
@@ -193,24 +178,34 @@ public final class GlobalEnlistment extends Enlistment implements Participant {
         return true;
     }
 
-    @Override
+    /**
+     * Prepares the work, with the branch's row in the inbox table.
+     *
+     * @param timeLeft until the transaction's deadline
+     * @throws UnpreparableException if the work can never be prepared, and is rolled back
+     * @throws SQLException otherwise; unless it is a rejection, the branch may be prepared nevertheless
+     */
     public void prepare(Duration timeLeft) throws SQLException {
         session().sql().handOver();
         database.dialect(sealed()).prepare(sealed(), name.get(), timeLeft);
     }
 
-    @Override
+    /**
+     * Commits the work in one phase, with the branch's row in the inbox table.
+     *
+     * @throws SQLException unless it is a rejection, {@link Database#resolve} finds out whether the commit has happened
+     */
     public void commit(Duration timeLeft) throws SQLException {
         session().sql().handOver();
         database.dialect(sealed()).commit(sealed(), name.get(), timeLeft);
     }
 
-    @Override
+    /** The session that holds the work; after {@link #seal}. */
     public Connection sealed() {
         return session().connection();
     }
 
-    @Override
+    /** Returns the session to the pool, and rolls back what is neither committed nor prepared. Idempotent. */
     public void release() {
         closeHandles();
         BranchSession current = session;

@@ -1,8 +1,8 @@
 package io.ratiskv.transactions.internal.jta;
 
 import io.ratiskv.transactions.internal.database.SharedSession;
+import io.ratiskv.transactions.internal.jdbc.BranchDataSource;
 import io.ratiskv.transactions.internal.jdbc.JdbcProxy;
-import io.ratiskv.transactions.internal.jdbc.Participant;
 import io.ratiskv.transactions.internal.sql.SqlCommand;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -11,7 +11,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +93,7 @@ final class Handle implements InvocationHandler, JdbcProxy.Owner {
                     throw refuse("rollback()");
                 }
                 if (enlistment.isGlobal()) {
-                    throw enlistment.refuse(GlobalEnlistment.NO_SAVEPOINTS);
+                    throw enlistment.refuse(SqlCommand.SAVEPOINT.refusal());
                 }
             }
             default -> {}
@@ -133,7 +132,9 @@ final class Handle implements InvocationHandler, JdbcProxy.Owner {
     }
 
     private boolean isWrapperFor(Object self, Class<?> type) throws SQLException {
-        if (type == Participant.class) { // BranchDataSource.takesPart asks through the wrappers of frameworks.
+        if (type
+                == BranchDataSource.Source
+                        .class) { // BranchDataSource.takesPart asks through the wrappers of frameworks.
             return enlistment.isGlobal();
         }
         return type.isInstance(self) || ((type.isInterface() || exposesDriver()) && physical.isWrapperFor(type));
@@ -158,8 +159,8 @@ final class Handle implements InvocationHandler, JdbcProxy.Owner {
     }
 
     @Override
-    public List<SqlCommand> commands(String sql, Map<Integer, String> parameters) {
-        return enlistment.commands(sql, parameters);
+    public List<SqlCommand> commands(String sql) {
+        return enlistment.commands(sql);
     }
 
     @Override

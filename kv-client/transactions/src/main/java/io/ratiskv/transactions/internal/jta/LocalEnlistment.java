@@ -15,7 +15,6 @@ import java.sql.Statement;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -144,7 +143,7 @@ public final class LocalEnlistment extends Enlistment {
     }
 
     @Override
-    List<SqlCommand> commands(String sql, Map<Integer, String> parameters) {
+    List<SqlCommand> commands(String sql) {
         return List.of();
     }
 

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** Classifies the commands in the SQL of MySQL and MariaDB. Does not see what views and stored programs do. */
 public final class MysqlCommands {
@@ -19,7 +20,7 @@ public final class MysqlCommands {
             "a statement that uses a temporary table was not executed, because such a transaction cannot be prepared: use"
                     + " an ordinary table or a common table expression");
 
-    /** Common key words and built-in functions before a parenthesis. Any other name costs a lookup in the catalog. */
+    /** Common key words and built-in functions before a parenthesis. Any other name may be a stored function. */
     private static final Set<String> NOT_STORED = Set.of(
             "all",
             "and",
@@ -60,10 +61,6 @@ public final class MysqlCommands {
             "when",
             "where");
 
-    /** These change on their own, or cannot be set back to an earlier value. */
-    private static final Set<String> NOT_RESTORED =
-            Set.of("timestamp", "insert_id", "last_insert_id", "identity", "rand_seed1", "rand_seed2", "gtid_next");
-
     private static final Set<String> GLOBAL = Set.of("global", "persist", "persist_only");
     private static final Set<String> SESSION = Set.of("session", "local");
 
@@ -86,23 +83,17 @@ public final class MysqlCommands {
     }
 
     private static void add(List<Token> tokens, List<SqlCommand> commands) {
-        String last = at(tokens, tokens.size() - 1).text().toLowerCase(Locale.ROOT);
         switch (at(tokens, 0).text()) {
             case "begin" -> commands.add(at(tokens, 1).is("not") ? SqlCommand.PROGRAM : SqlCommand.TRANSACTION_CONTROL);
             case "start", "commit" -> commands.add(SqlCommand.TRANSACTION_CONTROL);
             case "xa" ->
                 commands.add(at(tokens, 1).is("recover") ? SqlCommand.NEUTRAL : SqlCommand.TRANSACTION_CONTROL);
             case "rollback" ->
-                commands.add(
-                        indexOf(tokens, "to") > 0
-                                ? new SqlCommand(Kind.ROLLBACK_TO, last)
-                                : SqlCommand.TRANSACTION_CONTROL);
-            case "savepoint" -> commands.add(new SqlCommand(Kind.SAVEPOINT, last));
-            case "release" -> commands.add(new SqlCommand(Kind.RELEASE, last));
-            case "use" -> commands.add(new SqlCommand(Kind.SET, SqlCommand.SCHEMA));
+                commands.add(indexOf(tokens, "to") > 0 ? SqlCommand.SAVEPOINT : SqlCommand.TRANSACTION_CONTROL);
+            case "savepoint", "release" -> commands.add(SqlCommand.SAVEPOINT);
             case "set" -> addSet(tokens, commands);
-            case "show", "desc", "describe" -> commands.add(SqlCommand.NEUTRAL);
-            case "select", "with", "values", "table", "(" -> addQuery(tokens, commands);
+            case "use", "show", "desc", "describe" -> commands.add(SqlCommand.NEUTRAL);
+            case "select", "with", "values", "table", "(" -> commands.add(query(tokens));
             case "insert", "update", "delete", "replace", "load" -> commands.add(SqlCommand.WRITE);
             case "create", "drop" ->
                 commands.add(indexOf(tokens, "temporary", "table") > 0 ? TEMPORARY_TABLE : SqlCommand.WRITE);
@@ -111,48 +102,35 @@ public final class MysqlCommands {
     }
 
     /** A query writes only by a stored function. Row locks, and the statements that WITH can precede, count as writes. */
-    private static void addQuery(List<Token> tokens, List<SqlCommand> commands) {
-        if (indexOf(tokens, "update") >= 0
+    private static SqlCommand query(List<Token> tokens) {
+        boolean mayWrite = indexOf(tokens, "update") >= 0
                 || indexOf(tokens, "delete") >= 0
                 || indexOf(tokens, "for", "share") >= 0
-                || indexOf(tokens, "share", "mode") >= 0) {
-            commands.add(SqlCommand.QUERY);
-            return;
-        }
-        commands.add(new SqlCommand(Kind.READ, ""));
-        for (int i = 0; i < tokens.size(); i++) {
-            Token name = tokens.get(i);
-            if (name.type() == TokenType.SYMBOL || !at(tokens, i + 1).is("(")) {
-                continue;
-            }
-            boolean isQualified = i >= 2 && tokens.get(i - 1).is(".");
-            if (isQualified) {
-                // In MariaDB, the qualifier may be a package.
-                commands.add(new SqlCommand(Kind.READ, tokens.get(i - 2).text()));
-            }
-            if (isQualified || name.type() != TokenType.WORD || !NOT_STORED.contains(name.text())) {
-                commands.add(new SqlCommand(Kind.READ, name.text()));
-            }
-        }
+                || indexOf(tokens, "share", "mode") >= 0
+                || IntStream.range(0, tokens.size()).anyMatch(i -> mayBeStoredFunction(tokens, i));
+        return mayWrite ? SqlCommand.QUERY : SqlCommand.NEUTRAL;
+    }
+
+    private static boolean mayBeStoredFunction(List<Token> tokens, int index) {
+        Token name = tokens.get(index);
+        boolean isQualified = index >= 2 && tokens.get(index - 1).is(".");
+        return name.type() != TokenType.SYMBOL
+                && at(tokens, index + 1).is("(")
+                && (isQualified || name.type() != TokenType.WORD || !NOT_STORED.contains(name.text()));
     }
 
     private static void addSet(List<Token> tokens, List<SqlCommand> commands) {
         if (at(tokens, 1).is("statement") && indexOf(tokens, "for") > 0) {
             add(tokens.subList(indexOf(tokens, "for") + 1, tokens.size()), commands);
-        } else if (at(tokens, 1).is("role")) {
-            commands.add(new SqlCommand(Kind.SET, "role"));
         } else if (at(tokens, 1).is("transaction")) {
             // The server refuses any other characteristic inside a transaction.
-            commands.add(
-                    tokens.size() == 4 && at(tokens, 3).is("only")
-                            ? new SqlCommand(Kind.READ_ONLY, "")
-                            : SqlCommand.NEUTRAL);
+            commands.add(tokens.size() == 4 && at(tokens, 3).is("only") ? SqlCommand.READ_ONLY : SqlCommand.NEUTRAL);
         } else if (SESSION.contains(at(tokens, 1).text()) && at(tokens, 2).is("transaction")) {
             commands.add(SqlCommand.TRANSACTION_DEFAULTS);
         } else {
             addAssignments(tokens, commands);
             if (indexOf(tokens, "(") > 0) {
-                addQuery(tokens, commands);
+                commands.add(query(tokens));
             }
         }
     }
@@ -191,7 +169,7 @@ public final class MysqlCommands {
             case "autocommit" -> SqlCommand.TRANSACTION_CONTROL;
             case "transaction_isolation", "tx_isolation", "transaction_read_only", "tx_read_only" ->
                 SqlCommand.TRANSACTION_DEFAULTS;
-            default -> NOT_RESTORED.contains(name) ? SqlCommand.NEUTRAL : new SqlCommand(Kind.SET, name);
+            default -> SqlCommand.NEUTRAL;
         };
     }
 }

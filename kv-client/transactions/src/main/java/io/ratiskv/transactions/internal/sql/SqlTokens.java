@@ -3,7 +3,6 @@ package io.ratiskv.transactions.internal.sql;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,7 +15,7 @@ final class SqlTokens {
         /** A key word, an unquoted identifier or a number, in lower case. */
         WORD,
         QUOTED_IDENTIFIER,
-        /** A string constant, or a parameter whose value is known. */
+        /** A string constant. */
         CONSTANT,
         SYMBOL
     }
@@ -35,29 +34,22 @@ final class SqlTokens {
 
     private final boolean isMysql;
     private final String sql;
-    private final Map<Integer, String> parameters;
     private int position;
-    private int parameter;
     private boolean isInExecutableComment;
 
-    private SqlTokens(boolean isMysql, String sql, Map<Integer, String> parameters) {
+    private SqlTokens(boolean isMysql, String sql) {
         this.isMysql = isMysql;
         this.sql = sql;
-        this.parameters = parameters;
     }
 
-    /**
-     * Returns the tokens of each statement that is not empty.
-     *
-     * @param parameters values for question marks, by JDBC index
-     */
-    static List<List<Token>> ofPostgres(String sql, Map<Integer, String> parameters) {
-        return new SqlTokens(false, sql, parameters).statements();
+    /** Returns the tokens of each statement that is not empty. */
+    static List<List<Token>> ofPostgres(String sql) {
+        return new SqlTokens(false, sql).statements();
     }
 
     /** As {@link #ofPostgres}, for the default SQL mode, in which a backslash escapes a quote. */
     static List<List<Token>> ofMysql(String sql) {
-        return new SqlTokens(true, sql, Map.of()).statements();
+        return new SqlTokens(true, sql).statements();
     }
 
     static int indexOf(List<Token> tokens, String... words) {
@@ -166,11 +158,6 @@ final class SqlTokens {
         }
         if (!isMysql && first == '$') {
             return dollarQuoted(start);
-        }
-        if (first == '?') {
-            // The driver reads two question marks as an operator.
-            String value = skip('?') ? null : parameters.get(++parameter);
-            return value == null ? new Token(TokenType.SYMBOL, "?") : new Token(TokenType.CONSTANT, value);
         }
         if (!isWordPart(first) && first != '$') {
             return new Token(TokenType.SYMBOL, String.valueOf(first));

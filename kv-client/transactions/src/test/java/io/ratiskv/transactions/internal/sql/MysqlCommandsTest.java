@@ -11,13 +11,6 @@ final class MysqlCommandsTest {
         return MysqlCommands.of(sql).stream().map(SqlCommand::kind).toList();
     }
 
-    private static List<String> names(String sql, Kind kind) {
-        return MysqlCommands.of(sql).stream()
-                .filter(command -> command.kind() == kind && !command.name().isEmpty())
-                .map(SqlCommand::name)
-                .toList();
-    }
-
     @Test
     void commands_that_end_a_transaction_are_refused() {
         assertThat(List.of(
@@ -43,8 +36,7 @@ final class MysqlCommandsTest {
                         "SELECT `; COMMIT`",
                         "SELECT 1 -- ; COMMIT",
                         "SELECT 1 # ; COMMIT",
-                        "BEGIN NOT ATOMIC SELECT 1; BEGIN END; END",
-                        "ROLLBACK TO SAVEPOINT a"))
+                        "BEGIN NOT ATOMIC SELECT 1; BEGIN END; END"))
                 .allSatisfy(sql -> assertThat(kinds(sql)).as(sql).hasSize(1).doesNotContain(Kind.REFUSED));
     }
 
@@ -61,25 +53,28 @@ final class MysqlCommandsTest {
                         "EXECUTE s",
                         "SELECT 1 FROM t WHERE a LIKE ? ESCAPE '\\' FOR UPDATE",
                         "SET @a = (SELECT i FROM t FOR UPDATE)"))
-                .allSatisfy(sql -> assertThat(kinds(sql)).as(sql).contains(Kind.QUERY));
+                .allSatisfy(sql -> assertThat(kinds(sql)).as(sql).containsAnyOf(Kind.QUERY, Kind.PROGRAM));
     }
 
     @Test
-    void the_parser_extracts_the_names_of_possible_stored_functions_from_a_query() {
-        assertThat(names(
-                        "SELECT COUNT(*), Take (1), shop.sum(2), `max`(3), nextval(4) FROM t WHERE i IN (1)",
-                        Kind.READ))
-                .containsExactly("take", "shop", "sum", "max", "nextval");
+    void a_query_may_write_only_if_it_names_a_possible_stored_function() {
+        assertThat(List.of("Take (1)", "shop.sum(2)", "`max`(3)", "nextval(4)"))
+                .allSatisfy(call -> assertThat(kinds("SELECT " + call)).as(call).containsExactly(Kind.QUERY));
+        assertThat(kinds("SELECT COUNT(*) FROM t WHERE i IN (1)")).containsExactly(Kind.NEUTRAL);
     }
 
     @Test
-    void only_the_system_variables_of_the_session_are_settings() {
-        assertThat(names(
-                        "SET time_zone = '+01:00', @user = CONCAT('a', 'b'), @@SQL_MODE = '', @@global.a = 1, @@local.b = 2,"
-                                + " GLOBAL c = 3, d = 4, SESSION e = 5, timestamp = 6, NAMES utf8mb4",
-                        Kind.SET))
-                .containsExactly("time_zone", "sql_mode", "b", "e");
-        assertThat(kinds("SET SESSION TRANSACTION ISOLATION LEVEL SERIALIZABLE; SET tx_read_only = 1"))
-                .containsExactly(Kind.UNSUPPORTED, Kind.UNSUPPORTED);
+    void savepoints_are_refused() {
+        assertThat(MysqlCommands.of("SAVEPOINT a; ROLLBACK TO SAVEPOINT a; RELEASE SAVEPOINT a"))
+                .containsExactly(SqlCommand.SAVEPOINT, SqlCommand.SAVEPOINT, SqlCommand.SAVEPOINT);
+    }
+
+    @Test
+    void only_the_transaction_characteristics_of_the_session_cannot_be_set() {
+        assertThat(kinds("SET time_zone = '+01:00', @autocommit = CONCAT('a', 'b'), @@global.autocommit = 1,"
+                        + " GLOBAL c = 3, tx_read_only = 4, NAMES utf8mb4; SET ROLE clerk; USE stock"))
+                .containsOnly(Kind.NEUTRAL);
+        assertThat(MysqlCommands.of("SET SESSION TRANSACTION ISOLATION LEVEL SERIALIZABLE; SET tx_read_only = 1"))
+                .containsExactly(SqlCommand.TRANSACTION_DEFAULTS, SqlCommand.TRANSACTION_DEFAULTS);
     }
 }

@@ -3,26 +3,18 @@ package io.ratiskv.transactions.internal.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 final class PostgresCommandsTest {
     private static String classify(String sql) {
-        return classify(sql, Map.of());
-    }
-
-    private static String classify(String sql, Map<Integer, String> parameters) {
-        return PostgresCommands.of(sql, parameters).stream()
-                .map(command -> switch (command.kind()) {
-                    case REFUSED, UNSUPPORTED -> command.kind().name();
-                    default -> (command.kind() + " " + command.name()).strip();
-                })
+        return PostgresCommands.of(sql).stream()
+                .map(command -> command.kind().name())
                 .collect(Collectors.joining(", "));
     }
 
     @Test
-    void commands_that_end_a_transaction_or_change_its_defaults_are_unsupported() {
+    void commands_that_end_a_transaction_or_change_its_defaults_are_refused() {
         assertThat(List.of(
                         "COMMIT",
                         " commit and chain;",
@@ -36,8 +28,9 @@ final class PostgresCommandsTest {
         assertThat(List.of(
                         "SET SESSION CHARACTERISTICS AS TRANSACTION READ ONLY",
                         "SET default_transaction_isolation = 'serializable'",
+                        "SET LOCAL \"Default_Transaction_Read_Only\" = on",
                         "RESET ALL"))
-                .allSatisfy(sql -> assertThat(classify(sql)).isEqualTo("UNSUPPORTED"));
+                .allSatisfy(sql -> assertThat(classify(sql)).isEqualTo("REFUSED"));
         assertThat(classify("DELETE FROM t WHERE a = '\\';COMMIT")).isEqualTo("WRITE, REFUSED");
     }
 
@@ -62,28 +55,27 @@ final class PostgresCommandsTest {
     }
 
     @Test
-    void settings_are_recognized_with_their_scope() {
-        assertThat(classify("SET LOCAL ROLE clerk; SET SESSION App.\"Tenant\" TO 'a'; RESET search_path"))
-                .isEqualTo("SET_LOCAL role, SET app.tenant, SET search_path");
-        assertThat(classify("SET TIME ZONE 'UTC'; SET SCHEMA 'a'; SET SESSION AUTHORIZATION b"))
-                .isEqualTo("SET timezone, SET search_path, SET session_authorization");
-        assertThat(classify("SET TRANSACTION READ ONLY; SET TRANSACTION ISOLATION LEVEL SERIALIZABLE"))
-                .isEqualTo("READ_ONLY, NEUTRAL");
+    void other_settings_are_permitted() {
+        assertThat(List.of(
+                        "SET LOCAL ROLE clerk",
+                        "SET SESSION characteristics.\"Tenant\" TO 'a'",
+                        "RESET search_path",
+                        "SET SESSION AUTHORIZATION b",
+                        "SET TRANSACTION READ ONLY"))
+                .allSatisfy(sql -> assertThat(classify(sql)).isEqualTo("NEUTRAL"));
     }
 
     @Test
-    void set_config_is_recognized_with_constants_and_with_parameters() {
-        assertThat(classify(
-                        "SELECT pg_catalog.set_config('app.a', concat('x', 'y'), false), set_config('app.b', ?, true)"))
-                .isEqualTo("QUERY, SET app.a, SET_LOCAL app.b");
-        assertThat(classify(
-                        "SELECT '{}'::jsonb ?? 'k', set_config(?, ?, ?)", Map.of(1, "role", 2, "clerk", 3, "false")))
-                .isEqualTo("QUERY, SET role");
+    void functions_that_notify_or_change_the_transaction_defaults_are_recognized() {
+        assertThat(classify("SELECT pg_notify('a', ?), set_config('app.a', 'b', false)"))
+                .isEqualTo("QUERY, WRITE");
+        assertThat(classify("SELECT pg_catalog.set_config('default_transaction_read_only', 'on', false)"))
+                .isEqualTo("QUERY, REFUSED");
     }
 
     @Test
-    void savepoints_are_recognized_with_their_names() {
-        assertThat(classify("SAVEPOINT A; ROLLBACK WORK TO SAVEPOINT a; RELEASE \"B\""))
-                .isEqualTo("SAVEPOINT a, ROLLBACK_TO a, RELEASE B");
+    void savepoints_are_refused() {
+        assertThat(PostgresCommands.of("SAVEPOINT A; ROLLBACK WORK TO SAVEPOINT a; RELEASE \"B\""))
+                .containsExactly(SqlCommand.SAVEPOINT, SqlCommand.SAVEPOINT, SqlCommand.SAVEPOINT);
     }
 }

@@ -2,27 +2,46 @@ package io.ratiskv.jepsen.money;
 
 import io.ratiskv.transactions.TransactionBlock;
 import io.ratiskv.transactions.Transactions;
+import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 
-/** Takes part through {@code Transactions.database}, whose connections the application commits and rolls back. */
-final class ReleasedFrontEnd implements FrontEnd {
+/**
+ * Takes part through {@code Transactions.database} of release 0.8, whose connections the application commits and rolls
+ * back. Services that use it run beside those of this build during an upgrade.
+ */
+final class DeprecatedFrontEnd implements FrontEnd {
     /** One payment in this many runs as code that was written for auto-commit. */
     private static final int WITHOUT_COMMIT_EVERY = 10;
 
     private final Transactions transactions;
+    private final Method register;
 
-    ReleasedFrontEnd(Transactions transactions) {
+    private DeprecatedFrontEnd(Transactions transactions, Method register) {
         this.transactions = transactions;
+        this.register = register;
+    }
+
+    /** Empty unless this process runs on the jars of a build that has the deprecated mode. */
+    static Optional<FrontEnd> ifPresent(Transactions transactions) {
+        return Stream.of(Transactions.class.getMethods())
+                .filter(method -> method.getName().equals("database") && method.getParameterCount() == 2)
+                .findFirst()
+                .map(method -> new DeprecatedFrontEnd(transactions, method));
     }
 
     @Override
-    @SuppressWarnings("deprecation") // Services that were written for release 0.3 must keep working.
     public DataSource database(String place, DataSource pool) {
-        return transactions.database(place, pool);
+        try {
+            return (DataSource) register.invoke(transactions, place, pool);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot register database " + place, e);
+        }
     }
 
     @Override
