@@ -290,7 +290,6 @@ class FrameworksIT extends SharedCluster {
                         "--spring.datasource.url=" + url,
                         "--ratis-kv.endpoints=" + String.join(",", cluster.endpoints()),
                         "--ratis-kv.transactions.group=test",
-                        "--ratis-kv.transactions.jta=true",
                         "--ratis-kv.transactions.databases." + name + "=dataSource",
                         "--ratis-kv.outbox.name=" + name,
                         "--ratis-kv.queues[" + engine + "].declare=true");
@@ -486,7 +485,7 @@ class FrameworksIT extends SharedCluster {
         if (engine == Engine.POSTGRESQL) {
             commitInTwoPhases(byDefault);
         } else {
-            assertThatThrownBy(() -> commitInTwoPhases(byDefault)).hasMessageContaining("HT_vehicle");
+            assertThatThrownBy(() -> commitInTwoPhases(byDefault)).hasStackTraceContaining("temporary table");
             assertThat(labels("vehicle")).containsExactly("new");
 
             LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();

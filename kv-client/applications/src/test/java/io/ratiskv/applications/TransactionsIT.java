@@ -396,7 +396,6 @@ class TransactionsIT extends SharedCluster {
                 "--spring.main.banner-mode=off",
                 "--ratis-kv.endpoints=" + String.join(",", cluster.endpoints()),
                 "--ratis-kv.transactions.group=test",
-                "--ratis-kv.transactions.jta=true",
                 "--ratis-kv.transactions.databases." + database + "=dataSource",
                 "--spring.datasource.url=" + postgres.url().replace("/postgres?", "/" + database + "?")));
         arguments.addAll(List.of(more));
@@ -688,7 +687,7 @@ class TransactionsIT extends SharedCluster {
                 .withConfiguration(AutoConfigurations.of(KvTransactionsAutoConfiguration.class))
                 .withBean(KvProperties.class, () -> shop.getBean(KvProperties.class))
                 .withBean(Transactions.class, () -> Transactions.of(failing, "test"))
-                .withPropertyValues("ratis-kv.transactions.group=test", "ratis-kv.transactions.jta=true")
+                .withPropertyValues("ratis-kv.transactions.group=test")
                 .run(context -> {
                     Transactions global = context.getBean(Transactions.class);
                     PlatformTransactionManager manager = context.getBean(PlatformTransactionManager.class);

@@ -61,6 +61,7 @@ final class JtaMethods implements EmbeddedValueResolverAware {
     }
 
     private void rollBackAfter(Throwable failure, TransactionStatus status) {
+        manager.addRefusals(failure);
         try {
             manager.rollback(status);
         } catch (RuntimeException e) {

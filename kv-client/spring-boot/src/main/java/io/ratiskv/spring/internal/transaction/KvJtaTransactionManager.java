@@ -226,6 +226,13 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
                 && transactions.current().isPresent();
     }
 
+    /** Adds what the databases have refused in the thread's global transaction, if there is one, to its failure. */
+    void addRefusals(Throwable failure) {
+        if (transactions.current().orElse(null) instanceof TransactionParts parts) {
+            parts.addRefusals(failure);
+        }
+    }
+
     private GlobalTransaction global() {
         return transactions.current().orElseThrow();
     }
