@@ -158,7 +158,6 @@ final class SagaCommandIT {
                 .within(version == 1 ? Duration.ofMillis(1) : BEYOND_TIMEOUT)
                 .step("ship", fails)
                 .within(Duration.ofMillis(1))
-                .endlessRetries(true)
                 .build();
     }
 

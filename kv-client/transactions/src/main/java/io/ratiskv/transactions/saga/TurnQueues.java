@@ -1,7 +1,6 @@
 package io.ratiskv.transactions.saga;
 
 import io.ratiskv.client.KvClient;
-import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.QueueNotFoundException;
 import io.ratiskv.client.QueueSpec;
 import java.util.Set;
@@ -35,22 +34,7 @@ final class TurnQueues {
     }
 
     private void createIfMissing(String queue) {
-        if (!exists(queue)) {
-            db.queues().define(QueueSpec.of(queue).failuresMax(Names.QUEUE_FAILURES_MAX));
-        }
+        db.queues().declare(QueueSpec.of(queue).failuresMax(Names.QUEUE_FAILURES_MAX));
         known.add(queue);
-    }
-
-    /** Peeks first, because members of release 0.2 look a queue up only for users with {@code observe}. */
-    private boolean exists(String queue) {
-        try {
-            db.queues().peek(queue, 0, 1);
-            return true;
-        } catch (QueueNotFoundException missing) {
-            return false;
-        } catch (PermissionDeniedException mayNotReceive) {
-            // A process that only starts sagas may have manage or observe instead.
-            return db.queues().find(queue).isPresent();
-        }
     }
 }

@@ -217,7 +217,6 @@ final class SagaProgressTest {
         assertThat(counts).contains(new SagaCensus.Count("counted", 1, Phase.RUNNING, 1, 0));
     }
 
-    /** A runner of release 0.4 drops the turn of a stuck saga. */
     @Test
     void the_lost_turn_of_an_endless_retry_is_replaced() throws Exception {
         Saga<String> saga = Saga.named("dropped", 1, Codec.TEXT)
