@@ -156,7 +156,7 @@ final class OpenTransaction extends ForwardingTransaction
 
     @Override
     public boolean hasChangesElsewhere() {
-        return !calls.branches().isEmpty() || (store != null && store.changes() > 0);
+        return !calls.branches().isEmpty() || (store != null && store.hasChanges());
     }
 
     @Override

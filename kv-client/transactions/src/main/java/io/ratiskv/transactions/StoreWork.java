@@ -21,7 +21,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +40,7 @@ final class StoreWork extends AbstractTransaction {
 
     private final List<Op> messages = new ArrayList<>();
     private int writtenKeys;
-    private final AtomicLong changes = new AtomicLong();
+    private volatile boolean hasChanges;
     private boolean ended;
 
     StoreWork(Kv store) {
@@ -68,9 +67,9 @@ final class StoreWork extends AbstractTransaction {
         return size() == 0;
     }
 
-    /** Counts all writes, messages and settlements, including those that a later one has replaced. */
-    long changes() {
-        return changes.get();
+    /** Whether it has a write, a message or a settlement. */
+    boolean hasChanges() {
+        return hasChanges;
     }
 
     /** Returns the comparisons that must hold when the transaction commits. */
@@ -148,7 +147,7 @@ final class StoreWork extends AbstractTransaction {
             requireRoomFor(1);
             writtenKeys++;
         }
-        changes.incrementAndGet();
+        hasChanges = true;
     }
 
     @Override

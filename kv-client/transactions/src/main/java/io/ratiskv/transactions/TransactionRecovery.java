@@ -42,7 +42,7 @@ public final class TransactionRecovery {
     /**
      * Returns an instance for a database in the default namespace. It does not connect to the database yet.
      *
-     * @param name the name under which the database takes part; see {@link Transactions#database}
+     * @param name the name under which the database takes part; see {@link JtaTransactions#database}
      * @throws InvalidArgumentException if no database is registered under that name
      */
     public static TransactionRecovery of(KvClient store, String name, DataSource source) {

@@ -23,7 +23,6 @@ public final class MysqlErrors {
     static final int LOCK_TABLE_FULL = 1206;
     public static final int DEADLOCK = 1213;
     static final int OPTION_PREVENTS_STATEMENT = 1290;
-    static final int UNKNOWN_SAVEPOINT = 1305;
     static final int XA_UNKNOWN_XID = 1397;
 
     /** The statement is not allowed in the present state of the XA transaction, which the message names. */
