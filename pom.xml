@@ -128,8 +128,7 @@
         <postgresql.processor>amd64</postgresql.processor>
         <postgresql.version>42.7.15</postgresql.version>
         <!-- MariaDB's (LGPL 2.1) is shipped with kvctl. MySQL's (GPL 2.0 with the Universal FOSS Exception) is for tests only. -->
-        <!-- Version 4 requires TLS by default, which would break the URLs that users have given kvctl. 3.5 is maintained. -->
-        <mariadb-driver.version>3.5.11</mariadb-driver.version>
+        <mariadb-driver.version>4.0.0</mariadb-driver.version>
         <mysql-driver.version>26.10.0</mysql-driver.version>
         <!-- The pool of kvctl sync and of tests, not managed: applications with Spring Boot have their own. -->
         <hikaricp.version>7.1.0</hikaricp.version>

@@ -3,7 +3,8 @@
 databases:
   # These users have no passwords. Otherwise, add "password-file: /run/secrets/NAME".
   shop:
-    url: jdbc:mariadb://127.0.0.1:3306/shop
+    # This server is on the loopback interface. Without the option, the driver requires verified TLS.
+    url: jdbc:mariadb://127.0.0.1:3306/shop?sslMode=disable
     user: shop
   billing:
     url: jdbc:postgresql://127.0.0.1:5432/billing

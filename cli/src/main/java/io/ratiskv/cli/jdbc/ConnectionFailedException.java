@@ -20,6 +20,11 @@ public final class ConnectionFailedException extends SQLException {
     /** Rejections that have a generic SQL state: no user for this host, an expired password, a locked account. */
     private static final Set<Integer> ACCOUNT_ERRORS = Set.of(1130, 1820, 1862, 3118, 3955, 4151);
 
+    /** MariaDB's driver has no error codes for these. */
+    static final String NO_TLS = "ssl not enabled in the server";
+
+    private static final String UNTRUSTED = "Self signed certificates";
+
     private final boolean isRejected;
 
     private ConnectionFailedException(String message, boolean isRejected, SQLException cause) {
@@ -40,9 +45,13 @@ public final class ConnectionFailedException extends SQLException {
         String state = Objects.requireNonNullElse(cause.getSQLState(), "");
         boolean needsKey = reason.contains("RSA public key");
         boolean lacksPlugin = PLUGIN_ERRORS.contains(cause.getErrorCode());
+        boolean lacksTls = reason.contains(NO_TLS);
+        boolean isUntrusted = reason.contains(UNTRUSTED);
         // Invalid authorization, unknown database, no access to it, and PostgreSQL's demand for a password.
         boolean isRejected = needsKey
                 || lacksPlugin
+                || lacksTls
+                || isUntrusted
                 || ACCOUNT_ERRORS.contains(cause.getErrorCode())
                 || state.matches("28...|3D...|42...|08004");
         String remedy;
@@ -53,6 +62,11 @@ public final class ConnectionFailedException extends SQLException {
         } else if (lacksPlugin) {
             remedy = "check that its user exists, because MySQL also responds like this to an unknown user; if so, give"
                     + " the user the server's default authentication plugin";
+        } else if (lacksTls) {
+            remedy = "enable TLS on the server, or add sslMode=disable to the url on a trusted network";
+        } else if (isUntrusted) {
+            remedy = "add serverSslCert=FILE to the url, with the certificate of the server's authority, or"
+                    + " sslMode=trust to encrypt without verifying the server";
         } else if (isRejected) {
             remedy = "check its user, its password-file and the database name in its url";
         } else {

@@ -12,7 +12,7 @@ import org.mariadb.jdbc.Configuration;
  *
  * @param text the URL that the driver receives
  * @param prefersTls whether to use TLS if the server offers it. MySQL's driver does so by default, but MariaDB's, which
- *     replaces it here, would send plain text
+ *     replaces it here, would require TLS and verify the certificate
  */
 public record DatabaseUrl(String text, boolean prefersTls) {
     private static final String POSTGRES = "jdbc:postgresql:";

@@ -52,11 +52,11 @@ public record DriverSource(String command, DatabaseUrl url, Optional<String> use
             try {
                 return DriverManager.getConnection(url.text(), encrypted);
             } catch (SQLException e) {
-                // The driver has no error code for a server without TLS.
-                if (!String.valueOf(e.getMessage()).contains("ssl not enabled in the server")) {
+                if (!String.valueOf(e.getMessage()).contains(ConnectionFailedException.NO_TLS)) {
                     throw e;
                 }
             }
+            properties.setProperty("sslMode", "disable");
         }
         return DriverManager.getConnection(url.text(), properties);
     }

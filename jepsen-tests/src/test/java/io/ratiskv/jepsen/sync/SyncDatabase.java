@@ -129,7 +129,7 @@ final class SyncDatabase implements AutoCloseable {
 
     private String url(String user) {
         if (engine != Engine.POSTGRESQL) {
-            return "jdbc:mariadb://127.0.0.1:" + server.port() + "/shop?user=" + user;
+            return "jdbc:mariadb://127.0.0.1:" + server.port() + "/shop?sslMode=disable&user=" + user;
         }
         return "jdbc:postgresql://127.0.0.1:" + server.port() + (replica == null ? "" : ",127.0.0.1:" + replica.port())
                 + "/shop?targetServerType=primary&user=" + user;

@@ -138,11 +138,22 @@ final class SyncCommandIT {
                     .contains("VALUES (NULL)", "DROP TRIGGER")
                     .doesNotContain("CREATE TABLE");
             assertThat(column(shop, "SHOW TABLES")).contains("gr\u00fcn`; --", "kv_changes_customers");
+
+            Path file = directory.resolve("sync.yaml");
+            Files.writeString(file, Files.readString(file).replace("jdbc:mysql", "jdbc:mariadb"));
+            assertThat(offline("sync ddl sync.yaml orders")
+                            .expect(ExitCode.USAGE)
+                            .err())
+                    .contains("enable TLS on the server", "sslMode=disable");
         }
     }
 
     private void failedConnectionsNameTheDatabase(String file) throws IOException {
         Path other = directory.resolve("other.yaml");
+        Files.writeString(other, file.replace("jdbc:mysql", "jdbc:mariadb"));
+        assertThat(offline("sync ddl other.yaml orders").expect(ExitCode.USAGE).err())
+                .contains("database shop", "serverSslCert=FILE", "sslMode=trust");
+
         // MySQL has not cached the password yet.
         Files.writeString(other, file.replace(mysqlUrl(), mysqlUrl() + "?useSSL=false"));
         assertThat(offline("sync ddl other.yaml orders").expect(ExitCode.USAGE).err())

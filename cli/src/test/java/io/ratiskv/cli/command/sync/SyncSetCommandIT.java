@@ -66,7 +66,7 @@ final class SyncSetCommandIT {
                     "postgresql://postgres@127.0.0.1:" + postgres.port() + "/postgres");
             Files.writeString(directory.resolve("sync.yaml"), """
                     databases:
-                      shop: {url: "jdbc:mariadb://127.0.0.1:%d/shop", user: sync}
+                      shop: {url: "jdbc:mariadb://127.0.0.1:%d/shop?sslMode=disable", user: sync}
                       billing: {url: "jdbc:postgresql://127.0.0.1:%d/postgres", user: sync}
                     capture-sets:
                       shop: {database: shop, exclude: [invoices], columns: {customers: [mail, born, active]}}
