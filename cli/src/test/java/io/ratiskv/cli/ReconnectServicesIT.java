@@ -212,7 +212,7 @@ final class ReconnectServicesIT {
 
     @Test
     @Tag("soak")
-    @Row(when = "An outbox", then = "with `keep-relayed`, it sends the lost messages again; without it, they stay lost")
+    @Row(when = "An outbox", then = "it sends the lost messages again, unless its `keep-relayed` is 0")
     void only_an_outbox_that_keeps_its_rows_sends_them_to_the_restored_cluster() throws Exception {
         server.execute("CREATE DATABASE relayed OWNER shop");
         Files.writeString(directory.resolve("sync.yaml"), """
