@@ -37,25 +37,6 @@ public record ReceivedMessage(
         requireNonNull(sentAt, "sentAt");
     }
 
-    /** Creates a message without the time at which it was sent. */
-    public ReceivedMessage(
-            Message sent,
-            long id,
-            long revision,
-            int deliveries,
-            int failures,
-            String reason,
-            long token,
-            Optional<Origin> origin) {
-        this(sent, id, revision, deliveries, failures, reason, token, origin, Optional.empty());
-    }
-
-    /** Creates a message without an origin. */
-    public ReceivedMessage(
-            Message sent, long id, long revision, int deliveries, int failures, String reason, long token) {
-        this(sent, id, revision, deliveries, failures, reason, token, Optional.empty());
-    }
-
     /** Returns the body. */
     public Bytes body() {
         return sent.body();

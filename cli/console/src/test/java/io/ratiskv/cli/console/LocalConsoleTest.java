@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Message;
-import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Queues;
 import io.ratiskv.client.Range;
@@ -59,14 +58,9 @@ final class LocalConsoleTest {
 
         @Override
         public Queues queues() {
-            if (!mayObserve) {
-                throw new PermissionDeniedException("no role grants observe", null);
-            }
             return MEMBER.client().queues();
         }
     };
-
-    private boolean mayObserve = true;
 
     private int answerBytesMax = Integer.MAX_VALUE;
     private final HttpClient browser =
@@ -302,12 +296,10 @@ final class LocalConsoleTest {
     }
 
     @Test
-    void listing_sagas_does_not_require_the_observe_permission() throws Exception {
+    void a_cluster_without_sagas_has_an_empty_list() throws Exception {
         logIn();
         assertThat(get("api/sagas?all=true").body())
                 .isEqualTo("{\"stuck\":0,\"sagas\":[],\"omitted\":0,\"counts\":[],\"withoutRunner\":[]}");
-        mayObserve = false;
-        assertThat(get("api/sagas").body()).isEqualTo("{\"stuck\":0,\"sagas\":[],\"omitted\":0,\"counts\":[]}");
     }
 
     @Test

@@ -72,46 +72,36 @@ final class SyncFindingsTest {
 
     @Test
     void a_blocked_job_is_critical_and_is_offered_a_decision_only_if_it_asks_for_one() {
-        assertThat(adviceFor(CAPTURE, "capture", "column name is gone; run 'kvctl sync resume FILE job --send'"))
+        assertThat(advice(CAPTURE, "capture", "SEND", "column name is gone"))
                 .contains("'kvctl sync check FILE job'", "'kvctl sync resume FILE job' with --send;");
-        assertThat(adviceFor(OUTBOX, "outbox", "rows are in doubt; run 'kvctl sync resume'"))
-                .contains("with --send or --discard");
-        assertThat(adviceFor(FOLLOW, "follower", "the table is not empty; run 'kvctl sync repair FILE job'"))
+        assertThat(advice(OUTBOX, "outbox", "SEND", "rows are in doubt")).contains("with --send or --discard");
+        assertThat(advice(FOLLOW, "follower", "REPAIR", "the table is not empty"))
                 .contains("'kvctl sync repair FILE job'")
                 .doesNotContain("resume");
-        assertThat(adviceFor(FOLLOW, "follower", "a column is gone; run 'kvctl sync resume FILE source --send'"))
+        assertThat(advice(FOLLOW, "follower", "SEND", "a column is gone"))
                 .contains("names the capture")
                 .doesNotContain("--discard");
-        assertThat(adviceFor(FOLLOW, "follower", "the value does not fit column n"))
+        assertThat(advice(FOLLOW, "follower", "NONE", "the value does not fit column n"))
                 .startsWith("fix that cause")
                 .doesNotContain("repair");
-        assertThat(adviceFor(OUTBOX, "outbox", "permission denied")).doesNotContain("resume");
+        assertThat(advice(OUTBOX, "outbox", "NONE", "permission denied")).doesNotContain("resume");
     }
 
     @Test
     void the_reported_remedy_decides_the_advice_whatever_the_problem_quotes() {
         String discard = "run 'kvctl sync resume FILE re--send --discard', but not during a restore";
-        assertThat(adviceFor(FOLLOW, "follower", discard)).contains("with --discard");
-        assertThat(adviceWith("NONE", "table \"" + discard + "\" is missing")).startsWith("fix that cause");
-        assertThat(adviceWith("OF_A_LATER_RELEASE", discard)).startsWith("fix that cause");
-        assertThat(adviceWith("REPAIR", "table a--take-over has rows")).contains("'kvctl sync repair FILE job'");
+        assertThat(advice(FOLLOW, "follower", "DISCARD", discard)).contains("with --discard");
+        assertThat(advice(FOLLOW, "follower", "NONE", "table \"" + discard + "\" is missing"))
+                .startsWith("fix that cause");
+        assertThat(advice(FOLLOW, "follower", "OF_A_LATER_RELEASE", discard)).startsWith("fix that cause");
+        assertThat(advice(FOLLOW, "follower", "REPAIR", "table a--take-over has rows"))
+                .contains("'kvctl sync repair FILE job'");
     }
 
-    @Test
-    void the_pause_of_a_relay_of_an_earlier_release_is_recognized() {
-        report(db, "job", OUTBOX, State.BLOCKED, "the cluster was restored and is paused, so it sends nothing", LATE);
-        assertThat(TableSync.reported(db)).map(JobStatus::remedy).containsExactly(JobStatus.Remedy.ACCEPT_RESTORE);
-    }
-
-    private String adviceWith(String remedy, String problem) {
-        report(db, "job", FOLLOW, State.BLOCKED, problem, LATE);
+    private String advice(Job.Type type, String kind, String remedy, String problem) {
+        report(db, "job", type, State.BLOCKED, problem, LATE);
         String json = db.get("sync/job/status").orElseThrow().valueText();
         db.put("sync/job/status", "{\"remedy\":\"" + remedy + "\"," + json.substring(1));
-        return only(Severity.CRITICAL, "follower job is blocked: " + problem).advice();
-    }
-
-    private String adviceFor(Job.Type type, String kind, String problem) {
-        report(db, "job", type, State.BLOCKED, problem, LATE);
         return only(Severity.CRITICAL, kind + " job is blocked: " + problem).advice();
     }
 

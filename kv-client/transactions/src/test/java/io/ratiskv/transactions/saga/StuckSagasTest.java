@@ -30,6 +30,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -493,7 +494,15 @@ final class StuckSagasTest {
         public ReceivedMessage message() {
             ReceivedMessage message = delivery.message();
             return new ReceivedMessage(
-                    message.sent(), message.id(), message.revision(), deaths + 1, deaths, "silent", message.token());
+                    message.sent(),
+                    message.id(),
+                    message.revision(),
+                    deaths + 1,
+                    deaths,
+                    "silent",
+                    message.token(),
+                    Optional.empty(),
+                    Optional.empty());
         }
 
         @Override
