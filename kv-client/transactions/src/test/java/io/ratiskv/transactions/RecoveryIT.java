@@ -340,7 +340,7 @@ class RecoveryIT extends RecoveryFixture {
 
     @Test
     void work_in_the_common_pool_during_a_transaction_commits_independently_and_logs_a_warning() throws Exception {
-        String name = "parallel";
+        String name = "common_pool";
         DataSource pool = databases.create(name);
         Transactions service = instance();
         DataSource source = jta(service).database(name, pool);
