@@ -3,7 +3,6 @@ package io.ratiskv.cli;
 import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -33,14 +32,12 @@ final class PackageDependenciesTest {
         noClasses()
                 .should()
                 .dependOnClassesThat(resideInAnyPackage(
-                                "io.ratiskv.protocol",
-                                "io.ratiskv.protocol.backup..",
-                                "io.ratiskv.client.internal..",
-                                "com.google.protobuf..",
-                                "org.apache.ratis..",
-                                "org.rocksdb..")
-                        // Shared with the Spring Boot starter.
-                        .and(resideOutsideOfPackage("io.ratiskv.client.internal.defaults")))
+                        "io.ratiskv.protocol",
+                        "io.ratiskv.protocol.backup..",
+                        "io.ratiskv.client.internal..",
+                        "com.google.protobuf..",
+                        "org.apache.ratis..",
+                        "org.rocksdb.."))
                 .check(CLASSES);
     }
 
