@@ -57,7 +57,7 @@
         <module>ratis-kv-server/gateway-tests</module>
         <module>jepsen-tests/peers</module>
         <module>jepsen-tests/system</module>
-        <module>kv-client/applications/boot4</module>
+        <module>kv-client/applications</module>
         <module>kv-client/examples</module>
         <module>kv-client/examples/shop</module>
         <module>kv-client/bom</module>
@@ -426,7 +426,6 @@
                             <includes>
                                 <include>src/*/java/**/*.java</include>
                                 <!-- Sources that are not in the directory of the module that compiles them. -->
-                                <include>kv-client/applications/src/*/java/**/*.java</include>
                                 <include>kv-client/examples/*/*.java</include>
                                 <include>deploy/release/src/application/src/**/*.java</include>
                             </includes>

@@ -360,7 +360,7 @@
                     <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
                 </dependency>
                 <dependency>
-                    <groupId>io.ratiskv</groupId><artifactId>boot4-application</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+                    <groupId>io.ratiskv</groupId><artifactId>application-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
                     <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
                 </dependency>
             </dependencies>

@@ -48,7 +48,7 @@ class BuildCoverageTest {
             roots.add(module.resolve("src/main/java"));
             roots.add(module.resolve("src/test/java"));
             String pom = Files.readString(module.resolve("pom.xml"));
-            for (String root : matches(pom, "<(?:root|testSourceDirectory)>\\$\\{project.basedir}/(.+?)<")) {
+            for (String root : matches(pom, "<root>\\$\\{project.basedir}/(.+?)<")) {
                 roots.add(module.resolve(root).normalize());
             }
         }

@@ -297,7 +297,7 @@ class ManagerComparisonIT extends SharedCluster {
 
     @Test
     void the_manual_lists_the_permitted_differences() throws IOException {
-        List<String> manual = Files.readAllLines(Path.of("../../../docs/reference/spring.md"));
+        List<String> manual = Files.readAllLines(Path.of("../../docs/reference/spring.md"));
 
         assertThat(manual.stream()
                         .dropWhile(line -> !line.equals("### Differences from Spring Boot's manager"))

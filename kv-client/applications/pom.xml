@@ -7,11 +7,11 @@
         <groupId>io.ratiskv</groupId>
         <artifactId>ratis-kv</artifactId>
         <version>0.9.0-SNAPSHOT</version>
-        <relativePath>../../../pom.xml</relativePath>
+        <relativePath>../../pom.xml</relativePath>
     </parent>
-    <artifactId>boot4-application</artifactId>
-    <name>boot4-application</name>
-    <description>Client and starter in a Spring Boot 4 application, beside the libraries that Boot 4 manages.</description>
+    <artifactId>application-tests</artifactId>
+    <name>application-tests</name>
+    <description>Client and starter in a Spring Boot application, beside the libraries that Boot manages.</description>
 
     <properties>
         <!-- The versions that this Spring Boot manages; the parent's would override its BOM. -->
@@ -116,7 +116,6 @@
     </dependencies>
 
     <build>
-        <testSourceDirectory>${project.basedir}/../src/test/java</testSourceDirectory>
         <plugins>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
