@@ -13,6 +13,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -24,7 +25,7 @@ import org.springframework.integration.support.locks.LockRegistry;
  * <p>The registry keeps state only for locks that are currently held, so locks can be obtained for any number of keys.
  * This class is thread-safe.
  */
-public final class KvLockRegistry implements LockRegistry {
+public final class KvLockRegistry implements LockRegistry<Lock> {
     private static final Logger LOG = LoggerFactory.getLogger(KvLockRegistry.class);
 
     /** How long unlocking waits for the store to confirm the hold. */

@@ -8,6 +8,7 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.transactions.saga.Saga;
 import java.lang.reflect.Proxy;
 import java.util.Map;
+import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -81,6 +83,9 @@ class KvAutoConfigurationTest {
             assertThat(application.getBean("kvSagaRunners", Lifecycle.class).isRunning())
                     .isTrue();
             assertThat(application.getBeansOfType(LockRegistry.class)).hasSize(1);
+            assertThat(application.getBeanNamesForType(
+                            ResolvableType.forClassWithGenerics(LockRegistry.class, Lock.class)))
+                    .hasSize(1);
         }
     }
 

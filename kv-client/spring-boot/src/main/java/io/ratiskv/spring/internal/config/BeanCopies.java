@@ -3,6 +3,7 @@ package io.ratiskv.spring.internal.config;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -119,7 +120,7 @@ final class BeanCopies implements AutoCloseable {
         }
 
         @Override
-        public Object onSuccess(
+        public @Nullable Object onSuccess(
                 ConfigurationPropertyName name, Bindable<?> target, BindContext binding, Object result) {
             Object value = super.onSuccess(name, target, binding, result);
             if (value != null) {

@@ -1,5 +1,6 @@
 package io.ratiskv.spring.internal.discovery;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.ratiskv.client.ClientClosedException;
@@ -116,8 +117,8 @@ final class Registrar implements ServiceRegistry<Registration>, AutoCloseable {
 
     /** Does nothing if the instance is registered already. */
     @Override
-    public void register(Registration instance) {
-        Key key = Key.of(instance);
+    public void register(@Nullable Registration instance) {
+        Key key = Key.of(requireNonNull(instance, "instance"));
         String payload = Instance.payloadOf(instance);
         if (Instance.parse(key.service(), key.id(), payload).isEmpty()) {
             throw new IllegalArgumentException("The instance cannot register with the address " + payload);
@@ -131,8 +132,8 @@ final class Registrar implements ServiceRegistry<Registration>, AutoCloseable {
     }
 
     @Override
-    public void deregister(Registration instance) {
-        remove(Key.of(instance));
+    public void deregister(@Nullable Registration instance) {
+        remove(Key.of(requireNonNull(instance, "instance")));
     }
 
     private void remove(Key key) {

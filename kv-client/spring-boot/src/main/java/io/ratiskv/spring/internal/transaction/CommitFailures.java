@@ -17,7 +17,10 @@ record CommitFailures(ObjectProvider<PersistenceExceptionTranslator> translators
 
     RuntimeException translate(UnexpectedRollbackException rollback) {
         Throwable ofJta = rollback.getCause();
-        Throwable reason = ofJta != null && ofJta.getCause() instanceof RolledBackException own ? own.getCause() : null;
+        if (ofJta == null || !(ofJta.getCause() instanceof RolledBackException own)) {
+            return rollback;
+        }
+        Throwable reason = own.getCause();
         if (reason instanceof RuntimeException ofFlush) {
             return translators
                     .orderedStream()

@@ -136,11 +136,7 @@ final class TransactionFilter extends OncePerRequestFilter {
         }
     }
 
-    /**
-     * Buffers the response and rejects redirects, which the container would otherwise send before the filter sees them.
-     * Three of these methods override methods of Servlet 6.1, while this class is compiled against 6.0.
-     */
-    @SuppressWarnings({"UnusedMethod", "UnusedVariable", "EffectivelyPrivate"}) // Servlet 6.1 calls them
+    /** Buffers the response and rejects redirects, which the container would send before the filter sees them. */
     private static final class BufferedResponse extends ContentCachingResponseWrapper {
         BufferedResponse(HttpServletResponse response) {
             super(response);
@@ -151,14 +147,17 @@ final class TransactionFilter extends OncePerRequestFilter {
             refuseRedirect(this);
         }
 
+        @Override
         public void sendRedirect(String location, int status) throws IOException {
             refuseRedirect(this);
         }
 
+        @Override
         public void sendRedirect(String location, boolean clearBuffer) throws IOException {
             refuseRedirect(this);
         }
 
+        @Override
         public void sendRedirect(String location, int status, boolean clearBuffer) throws IOException {
             refuseRedirect(this);
         }
