@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Upgrades three members from {@code -Dold.build=DIRECTORY}, rolls them back, replaces one, and upgrades them again. Each
- * build leads the other and sends it a snapshot. Clients of both builds run throughout, and no request may fail.
+ * Upgrades three members from {@code -Dold.build=DIRECTORY}, rolls them back, replaces one, and upgrades them again.
+ * Each build leads the other and sends it a snapshot. Clients of both builds run throughout, and no request may fail.
  */
 @Tag("soak")
 class UpgradeIT {

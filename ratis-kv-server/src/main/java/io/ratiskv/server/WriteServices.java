@@ -67,7 +67,9 @@ record WriteServices(FormatGate formats, WriteBatcher writes, SpaceMonitor space
         return new WriteServices(formats, writes, space, quotas);
     }
 
-    /** Has a leader raise the state of an earlier release to {@link LogFormat#WRITTEN_MIN}, even if no client writes. */
+    /**
+     * Has a leader raise the state of an earlier release to {@link LogFormat#WRITTEN_MIN}, even if no client writes.
+     */
     void raiseFormat(LiveState live) {
         int least = LogFormat.WRITTEN_MIN;
         if (ask(live, state -> state.isEmpty() ? least : state.format(), least) < least) {

@@ -29,8 +29,8 @@ import java.util.concurrent.CountDownLatch;
 import org.HdrHistogram.Histogram;
 
 /**
- * A client in a separate JVM that continuously writes keys and reads each one back. It uses only the API of the previous
- * release, so that it can run with the client library of either build.
+ * A client in a separate JVM that continuously writes keys and reads each one back. It uses only the API of the
+ * previous release, so that it can run with the client library of either build.
  */
 public final class WriterProcess implements AutoCloseable {
     private static final int WRITES_PER_SECOND = 100;

@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.function.IntSupplier;
 
 /**
- * Chooses the log format of proposals. It is at least {@link LogFormat#WRITTEN_MIN}, whatever the members report. A later
- * format is used only if it is wanted and every member reads it, because a member must stop at an entry that it does not
- * understand. A format that has been applied once may always be proposed: any member that cannot read it has already
- * stopped.
+ * Chooses the log format of proposals. It is at least {@link LogFormat#WRITTEN_MIN}, whatever the members report. A
+ * later format is used only if it is wanted and every member reads it, because a member must stop at an entry that it
+ * does not understand. A format that has been applied once may always be proposed: any member that cannot read it has
+ * already stopped.
  *
  * <p>Thread: any; never blocks.
  */
