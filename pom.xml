@@ -78,8 +78,10 @@
         <maven.deploy.skip>true</maven.deploy.skip>
 
         <!-- Runtime dependencies. -->
-        <!-- 3.3.1 stores a further file, and refuses to start if the peers differ from it; see docs/internals/ratis.md. -->
-        <ratis.version>3.3.0</ratis.version>
+        <ratis.version>3.3.1</ratis.version>
+        <!-- Maven Central lacks this module in 3.3.1. The API that it implements has not changed. -->
+        <ratis-metrics-default.version>3.3.0</ratis-metrics-default.version>
+        <!-- The version that Ratis is compiled against. -->
         <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
         <netty.version>4.2.22.Final</netty.version>
         <!-- The newest version that has the gRPC modules. -->
@@ -218,7 +220,8 @@
             <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId><version>${ratis.version}</version></dependency>
             <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-proto</artifactId><version>${ratis.version}</version></dependency>
             <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version></dependency>
-            <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId><version>${ratis.version}</version></dependency>
+            <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-api</artifactId><version>${ratis.version}</version></dependency>
+            <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId><version>${ratis-metrics-default.version}</version></dependency>
             <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-thirdparty-misc</artifactId><version>${ratis-thirdparty.version}</version></dependency>
             <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
             <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * followers. A member without a leader checks all its connections, because its vote requests may be stuck in any of
  * them.
  *
- * <p>A host that crashes does not close its connections. Ratis 3.3.0 keeps using such a connection until TCP times out
+ * <p>A host that crashes does not close its connections. Ratis 3.3.1 keeps using such a connection until TCP times out
  * after about 15 minutes, even if the member has long since returned at another address. The peer connections to the
  * client ports detect silence within seconds and resolve the new address. So if a peer connection is newer than the
  * last response to Raft, the Raft connection is stalled. When all members restart together, each may also have resolved

@@ -12,7 +12,7 @@ import java.util.function.Function;
 /**
  * Makes an idle leader append an entry when a follower lacks entries and is not receiving them.
  *
- * <p>Ratis 3.3.0 remembers the match index of a follower. A follower that returns without its log rejects heartbeats as
+ * <p>Ratis 3.3.1 remembers the match index of a follower. A follower that returns without its log rejects heartbeats as
  * inconsistent, but only a rejected entry makes the leader go back to what the follower really has
  * ({@code LogAppenderBase.getNextIndexForInconsistency}; RATIS-2523). Without a write, the follower would stay empty
  * forever.

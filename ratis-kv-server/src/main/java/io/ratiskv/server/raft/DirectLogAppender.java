@@ -123,7 +123,7 @@ final class DirectLogAppender extends KvLogAppender {
     }
 
     /**
-     * While it installs a snapshot, Ratis 3.3.0 forgets entries that wait for the follower's disk and never responds to
+     * While it installs a snapshot, Ratis 3.3.1 forgets entries that wait for the follower's disk and never responds to
      * them.
      */
     @Override

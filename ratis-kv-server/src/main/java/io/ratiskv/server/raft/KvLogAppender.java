@@ -51,29 +51,29 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends the log to one follower as Ratis does, and works around these defects of its appender.
  *
- * <p><b>Failures.</b> Ratis 3.3.0 replaces a failed appender only if its follower is already a member. A new member
+ * <p><b>Failures.</b> Ratis 3.3.1 replaces a failed appender only if its follower is already a member. A new member
  * that is catching up would receive nothing more, so the change would either never end or admit a member that receives
  * no entries. Such an appender therefore restarts itself. A purge of the log is not a failure; see
  * {@link EntriesToSend}. An entry that stays unreadable stops this member if the others can do without it, because its
  * follower would never catch up.
  *
- * <p><b>Lost responses.</b> Reconnecting loses the responses in flight. Ratis 3.3.0 continues after the affected
+ * <p><b>Lost responses.</b> Reconnecting loses the responses in flight. Ratis 3.3.1 continues after the affected
  * entries and learns that they arrived only from the response to the next entry, because heartbeat responses do not
  * contain the end of the log. While entries are outstanding there is no next one, so replication would stall; a disk
  * that hangs for some seconds can cause this. The last entry is therefore resent; see {@link LostReplyDetector}.
  *
- * <p><b>Needless wakeups.</b> Ratis 3.3.0 wakes each appender for every entry, response and commit: 3.5 times for a
+ * <p><b>Needless wakeups.</b> Ratis 3.3.1 wakes each appender for every entry, response and commit: 3.5 times for a
  * single write, with something to send only once. These wakeups dominate the cost of such a write. Worse, while the
  * maximum number of messages waits for a follower's disk, each round sends a heartbeat whose response triggers the next
  * round, thousands of times a second. A signal is therefore ignored if the appender would only wait again.
  *
  * <p><b>Useless snapshot transfers.</b> The files that a follower needs during and after a transfer are retained; see
- * {@link CatchUpRetention}. No snapshot is sent before the follower has responded to a heartbeat: Ratis 3.3.0 starts a
+ * {@link CatchUpRetention}. No snapshot is sent before the follower has responded to a heartbeat: Ratis 3.3.1 starts a
  * transfer to a follower that is down and waits 24 s for it, even if it restarts in the meantime. Nor is one
  * sent before its files are verified; see {@link TransferGate}. Nor while the members differ; see
  * {@link SnapshotConsent}.
  *
- * <p><b>Repeated transfers.</b> Ratis 3.3.0 sends every file of a snapshot in every transfer. The follower is therefore
+ * <p><b>Repeated transfers.</b> Ratis 3.3.1 sends every file of a snapshot in every transfer. The follower is therefore
  * asked first which tables it has, and these are omitted; see {@link TableInquiry}.
  */
 class KvLogAppender extends GrpcLogAppender {
@@ -451,7 +451,7 @@ class KvLogAppender extends GrpcLogAppender {
     }
 
     /**
-     * Ratis 3.3.0 knows the last entry of a snapshot only while that snapshot is the newest; otherwise it would
+     * Ratis 3.3.1 knows the last entry of a snapshot only while that snapshot is the newest; otherwise it would
      * immediately send the next one.
      */
     @Override

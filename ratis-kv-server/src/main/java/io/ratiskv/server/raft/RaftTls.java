@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Provides TLS for Raft traffic, with certificates that can be replaced at runtime.
  *
- * <p>Ratis 3.3.0 creates TLS contexts and reads certificate files only once. Our contexts fetch the current
+ * <p>Ratis 3.3.1 creates TLS contexts and reads certificate files only once. Our contexts fetch the current
  * certificates at each handshake. For each new connection, Ratis gets the context from the builder of its services;
  * replacing it there lets a running member switch from plaintext to TLS.
  *

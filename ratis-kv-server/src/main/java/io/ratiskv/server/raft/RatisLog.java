@@ -230,7 +230,7 @@ final class RatisLog implements ReplicatedLog, Leadership {
     }
 
     /**
-     * Compares this leader's disk with the others, and returns whether an entry is still being stored. Ratis 3.3.0
+     * Compares this leader's disk with the others, and returns whether an entry is still being stored. Ratis 3.3.1
      * commits nothing that is not on the leader's disk, even if the followers are a majority without it.
      */
     private boolean measure(long flushed) {

@@ -22,6 +22,7 @@ import io.ratiskv.server.raft.workaround.CacheEviction;
 import io.ratiskv.server.raft.workaround.CatchUpRetention;
 import io.ratiskv.server.raft.workaround.DivisionWatchdog;
 import io.ratiskv.server.raft.workaround.LeaderContact;
+import io.ratiskv.server.raft.workaround.OwnStorage;
 import io.ratiskv.server.raft.workaround.Standing;
 import io.ratiskv.server.runtime.Alarm;
 import io.ratiskv.server.runtime.FatalFaultHandler;
@@ -141,8 +142,9 @@ public final class RatisMember implements AutoCloseable {
         RaftServer server = RaftServers.of(config, directory, machine, parts, connections);
         try {
             new ConfigurationFile(groupDirectory(config, directory)).recover();
-            server.start();
             RaftServer.Division division = server.getDivision(DataDirectory.groupId(config.clusterId()));
+            OwnStorage.install(division, groupDirectory(config, directory));
+            server.start();
             machine.electionFence().start(config.members().size() == 1);
             SnapshotTaker snapshots = new SnapshotTaker(
                     config,

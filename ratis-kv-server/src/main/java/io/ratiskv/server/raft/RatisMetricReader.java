@@ -29,7 +29,7 @@ final class RatisMetricReader {
         String memberId = division.getId().toString();
         Set<RatisMetricRegistry> registries =
                 new HashSet<>(MetricRegistries.global().getMetricRegistries());
-        // Ratis 3.3.0 unregisters this registry when a member stops leading, but continues to update it.
+        // Ratis 3.3.1 unregisters this registry when a member stops leading, but continues to update it.
         if (division.getRaftServerMetrics() instanceof RatisMetrics kept) {
             registries.add(kept.getRegistry());
         }

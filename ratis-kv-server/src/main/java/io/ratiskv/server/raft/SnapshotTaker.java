@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * replaces: older snapshots and the log that it covers. Log that is retained for other members (see {@link LogTail})
  * is dropped as soon as they no longer need it, or the disk is short.
  *
- * <p>Ratis is not asked to take them. Version 3.3.0 handles such a request only after applying everything that was
+ * <p>Ratis is not asked to take them. Version 3.3.1 handles such a request only after applying everything that was
  * committed at its previous check. On a member that is catching up, that can be most of the log it has received, and
  * its disk usage would grow until then.
  *

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Watches the new members of one change catch up, and ends the change if it is cancelled or makes no progress.
  *
- * <p>It also makes Ratis 3.3.0 check its staging timeout, which Ratis does only when the new member responds or while
+ * <p>It also makes Ratis 3.3.1 check its staging timeout, which Ratis does only when the new member responds or while
  * nothing is being committed. Under load, a change whose new member is silent would otherwise never end.
  *
  * <p>Thread: {@link #check} and {@link #failed} on one thread, where they may wait for the division's lock; the rest on

@@ -7,7 +7,7 @@
  *
  * <p>Not here: what a command means ({@code apply}), who may send it ({@code transport}).
  *
- * <p>Files and snapshots are in {@code raft.disk}. What exists only because of a quirk of Ratis 3.3.0 is in
+ * <p>Files and snapshots are in {@code raft.disk}. What exists only because of a quirk of Ratis 3.3.1 is in
  * {@code raft.workaround}; {@code docs/internals/ratis.md} lists these quirks.
  *
  * <p><b>What is durable when.</b> A restart depends on these files. "Names" are directory entries, which Ratis itself

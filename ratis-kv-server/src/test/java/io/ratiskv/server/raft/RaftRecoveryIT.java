@@ -73,6 +73,14 @@ class RaftRecoveryIT {
     }
 
     @Test
+    void the_initial_members_are_not_stored_in_a_second_file_whose_damage_would_stop_the_start() throws Exception {
+        group.restart();
+
+        assertThat(current.resolve("raft-meta.bootstrap")).doesNotExist();
+        assertThat(group.voters()).containsExactly("n1", "n2", "n3");
+    }
+
+    @Test
     void a_damaged_configuration_file_stops_the_start_only_if_nothing_can_replace_it() throws Exception {
         replaceN3();
         Files.write(current.resolve("raft-meta.conf"), new byte[0]);

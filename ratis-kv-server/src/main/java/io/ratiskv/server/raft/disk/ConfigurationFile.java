@@ -22,13 +22,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Ensures that {@code raft-meta.conf} holds the Raft configuration before the log that contains it is dropped.
  *
- * <p>Ratis 3.3.0 only logs a failure to write or read that file, and writes the configuration of a received snapshot
- * after it has deleted the log. The member then restarts with an earlier configuration. Here a failed write is
- * repeated before each snapshot, and a received snapshot has a copy of its configuration in its own directory.
+ * <p>A member continues if Ratis fails to write that file, and Ratis 3.3.1 writes the configuration of a received
+ * snapshot after it has deleted the log. The member could then restart with an earlier configuration. Here a failed
+ * write is repeated before each snapshot, and a received snapshot has a copy of its configuration in its own directory.
  *
- * <p>Ratis' file has no checksum. At the start, it is compared with the log, and with a copy that has one and is written
- * before the log is dropped. That copy has the same file name, so that release 0.3 replaces addresses in it too; its
- * checksum is wrong afterwards, and it is written again.
+ * <p>Ratis' file has no checksum. At the start, it is compared with the log, and with a copy that has one and is
+ * written before the log is dropped. That copy has the same file name, so that release 0.3 replaces addresses in it
+ * too; its checksum is wrong afterwards, and it is written again.
  *
  * <p>Thread: any. Ratis may replace the file at any time, but only with an entry that is still in the log or with the
  * configuration of a received snapshot.

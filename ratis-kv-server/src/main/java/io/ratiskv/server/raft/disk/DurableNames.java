@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the entries of one directory durable: which files exist, and which file each name refers to. Ratis 3.3.0 syncs
+ * Makes the entries of one directory durable: which files exist, and which file each name refers to. Ratis 3.3.1 syncs
  * the files of its log, its term and vote, and its configuration, but never their directory. After a power failure, a
  * synced file could therefore be missing or have its earlier content.
  *

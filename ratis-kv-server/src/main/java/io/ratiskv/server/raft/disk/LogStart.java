@@ -36,7 +36,7 @@ public final class LogStart {
     record Segment(Path file, long first, long last, boolean open) {}
 
     /**
-     * Finishes changes of the log's files that a crash or a power cut has interrupted, and that Ratis 3.3.0 refuses: a
+     * Finishes changes of the log's files that a crash or a power cut has interrupted, and that Ratis 3.3.1 refuses: a
      * segment that another one followed already and that is still named as the open one; and segments that a snapshot
      * replaced, of which some are left.
      *

@@ -14,7 +14,7 @@ import org.apache.ratis.thirdparty.com.codahale.metrics.MetricRegistry;
 
 /**
  * Measures how long the disk write that Raft is waiting for has been in progress, including its fsync. It covers writes
- * of entries and of the term and vote. Ratis 3.3.0 times a write of entries only when it ends, and never times the
+ * of entries and of the term and vote. Ratis 3.3.1 times a write of entries only when it ends, and never times the
  * others, so a hanging write appears in none of its metrics.
  * <ul>
  *   <li>Ratis counts an entry when its write starts, and one thread performs these writes in order. A write is in

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a snapshot received from the leader durable before anything depends on it. Ratis 3.3.0 writes the snapshot to
+ * Makes a snapshot received from the leader durable before anything depends on it. Ratis 3.3.1 writes the snapshot to
  * {@code tmp/snapshot-<id>/}, renames {@code sm/} to {@code sm.tmp<time>} and the received directory to {@code sm/},
  * and then deletes the old directory and the log that the snapshot replaces. It syncs none of this.
  *
@@ -47,7 +47,7 @@ public final class ReceivedSnapshots {
     }
 
     /**
-     * Begins a transfer with its first piece, and deletes what earlier transfers left behind. Ratis 3.3.0 starts each
+     * Begins a transfer with its first piece, and deletes what earlier transfers left behind. Ratis 3.3.1 starts each
      * transfer under a new name and deletes none, so they would fill the disk.
      *
      * @param kept the tables that are already linked into the directory of this transfer

@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Prevents an AppendEntries request from affecting parts of the log that it does not cover.
  * <ul>
- *   <li>Without a previous entry, Ratis 3.3.0 commits one entry more than the request contains. A heartbeat thus
+ *   <li>Without a previous entry, Ratis 3.3.1 commits one entry more than the request contains. A heartbeat thus
  *       commits entry 0, even if that entry conflicts with the leader's.
- *   <li>Ratis 3.3.0 forgets every configuration from the request's first index on, even if the log is not truncated. A
+ *   <li>Ratis 3.3.1 forgets every configuration from the request's first index on, even if the log is not truncated. A
  *       delayed copy of earlier entries thus reverts the configuration.
- *   <li>Ratis 3.3.0 adopts the request's configurations before it truncates the log, and the truncation forgets them
+ *   <li>Ratis 3.3.1 adopts the request's configurations before it truncates the log, and the truncation forgets them
  *       together with those of the removed entries. The member then keeps an earlier configuration.
- *   <li>Ratis 3.3.0 starts the election timer of a joining member before the entry that adds the member has arrived.
- *   <li>Until the disk has carried out a truncation, Ratis 3.3.0 counts the entries that replace the removed ones as
+ *   <li>Ratis 3.3.1 starts the election timer of a joining member before the entry that adds the member has arrived.
+ *   <li>Until the disk has carried out a truncation, Ratis 3.3.1 counts the entries that replace the removed ones as
  *       synced, and would apply them. It also reports entries as committed that it has not synced. After a crash, the
  *       member would seem to have lost them.
  * </ul>

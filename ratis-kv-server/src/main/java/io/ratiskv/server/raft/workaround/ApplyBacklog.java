@@ -10,7 +10,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Makes a follower take entries no faster than it applies them. Ratis 3.3.0 keeps every entry that it has received on
+ * Makes a follower take entries no faster than it applies them. Ratis 3.3.1 keeps every entry that it has received on
  * the heap until it is applied, and accepts them without limit. A follower that catches up, or whose store is slower
  * than its log, would run out of memory.
  *

@@ -5,7 +5,7 @@ import org.apache.ratis.server.RaftServer;
 /**
  * Stops the thread with which Ratis evicts older log segments from memory.
  *
- * <p>Ratis 3.3.0 waits for that thread to terminate while holding the log's lock, which the thread needs once it has
+ * <p>Ratis 3.3.1 waits for that thread to terminate while holding the log's lock, which the thread needs once it has
  * been woken, so they deadlock. Each new term wakes the thread, and a leader that is stopping has just transferred
  * leadership. The thread is therefore stopped before Ratis is closed.
  *

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Retains the files that followers still need to catch up: the snapshot that is being sent to them, and the log after
  * it.
  *
- * <p>Ratis 3.3.0 retains neither. Under steady writes, new snapshots would delete the files of each transfer, or the
+ * <p>Ratis 3.3.1 retains neither. Under steady writes, new snapshots would delete the files of each transfer, or the
  * log would start too late when the transfer ends, and the transfer would be useless.
  *
  * <p>Retention is bounded. A follower loses its claim if it does not respond for {@link #SILENCE_MAX}, if the log

@@ -9,7 +9,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * Bounds the heap of one snapshot transfer. Ratis 3.3.0 never cancels the timeout of a chunk, which keeps the chunk
+ * Bounds the heap of one snapshot transfer. Ratis 3.3.1 never cancels the timeout of a chunk, which keeps the chunk
  * reachable for 24 s: 2.8 GiB at 1 Gbit/s. The chunks of a transfer therefore share a few buffers, each of which is
  * overwritten only after the follower has acknowledged its chunk.
  *

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds back the response to a chunk of a snapshot until the next chunk has been handled, or the transfer ends.
  *
- * <p>A leader of Ratis 3.3.0 records that a response is due only after it has sent the chunk. If it is descheduled in
+ * <p>A leader of Ratis 3.3.1 records that a response is due only after it has sent the chunk. If it is descheduled in
  * between, the response aborts the transfer, and the next one begins 24 s later. Whatever the leader sends next proves
  * that it has recorded the chunk. It does send it, because it keeps several chunks in flight.
  *

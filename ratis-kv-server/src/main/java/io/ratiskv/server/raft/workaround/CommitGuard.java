@@ -16,7 +16,7 @@ import org.apache.ratis.util.function.CheckedSupplier;
  * Stops a member whose committed entry is contradicted by a leader. A leader has every committed entry (Raft paper,
  * 5.4.3), unless members that elected it have lost what they acknowledged. This member may then have the only copy.
  *
- * <p>Ratis 3.3.0 rejects such a leader's entries forever while the member appears healthy, truncates the entries that it
+ * <p>Ratis 3.3.1 rejects such a leader's entries forever while the member appears healthy, truncates the entries that it
  * does not know to be committed after a restart, and installs the leader's snapshot over the data.
  *
  * <p>Terms never decrease along a log, so any entry of the leader can be compared with the newest committed one. A

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Detects that a member is running but no longer participates in its group, and repairs it.
  *
- * <p>Ratis 3.3.0 reports its division as RUNNING even after some of its threads have terminated. A part that
+ * <p>Ratis 3.3.1 reports its division as RUNNING even after some of its threads have terminated. A part that
  * {@link RaftThreads} finds missing is restarted in place where that is safe, so that elections continue as soon as the
  * disk accepts votes again. The process exits with a message if that cannot help, if the division has been closed
  * although the server reports RUNNING, or if the server closed itself (after a long process pause). It

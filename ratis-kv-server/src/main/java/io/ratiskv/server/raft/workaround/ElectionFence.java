@@ -20,7 +20,7 @@ import org.apache.ratis.util.function.CheckedSupplier;
 /**
  * Keeps this member's elections from running concurrently with any other change of its term, vote or role.
  *
- * <p>An election thread of Ratis 3.3.0 does not take the division's lock when it increments and stores the term, or
+ * <p>An election thread of Ratis 3.3.1 does not take the division's lock when it increments and stores the term, or
  * when it checks that it has won. An election that a request has ended can therefore still overwrite a later term on
  * disk, or make the member leader of a term in which it received no votes. Ratis has no hook at these steps, so this
  * class ensures that no election thread outlives its candidacy:

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the entries for one request to a follower from a log that may be purged concurrently.
  *
- * <p>Ratis 3.3.0 fails on an entry that was purged after it checked the start of the log. The entries already read stay
+ * <p>Ratis 3.3.1 fails on an entry that was purged after it checked the start of the log. The entries already read stay
  * in a buffer, which makes that log appender fail from then on.
  *
  * <p>Test: {@code EntriesToSendTest}. Can go when Ratis sends a snapshot instead of failing.

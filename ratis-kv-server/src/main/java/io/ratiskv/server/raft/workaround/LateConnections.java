@@ -10,7 +10,7 @@ import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 /**
  * Closes a connection that gRPC is still setting up when the Raft port closes.
  *
- * <p>The gRPC of Ratis 3.3.0 closes each connection by writing a command to it. The command is lost if the connection
+ * <p>The gRPC of Ratis 3.3.1 closes each connection by writing a command to it. The command is lost if the connection
  * has no handlers yet, and creating those of the first connection takes long, because it loads their classes. The
  * connection then stays open, and Ratis waits for it without a timeout. gRPC closes the negotiator before it writes
  * the commands, so a connection either receives its command or finds this object closed.

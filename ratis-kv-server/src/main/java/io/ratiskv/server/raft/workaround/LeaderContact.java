@@ -11,7 +11,7 @@ import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records what this member hears from its leader. Ratis 3.3.0 also counts a granted pre-vote and the end of a sync as a
+ * Records what this member hears from its leader. Ratis 3.3.1 also counts a granted pre-vote and the end of a sync as a
  * message from the leader, and ignores the commit index of a request that does not match the log.
  *
  * <p>Tests: {@code VoteGuardIT}, {@code CaughtUpIT}, {@code LeaderContactIT}. Can go when Ratis does neither.

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Detects that a follower's responses to entries were lost: everything was sent, the follower has reported no progress
  * for a while, and something still waits for it.
  *
- * <p>Ratis 3.3.0 never resends an entry whose response was lost with a connection. Resending the last entry is enough,
+ * <p>Ratis 3.3.1 never resends an entry whose response was lost with a connection. Resending the last entry is enough,
  * because the follower responds with the end of its log or with the entry that it needs next.
  *
  * <p>Test: {@code LostReplyDetectorTest}. Can go when Ratis resends such entries.

@@ -12,7 +12,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
  * Withholds each entry from a follower that is being removed until a majority of the new configuration has it on disk.
- * Ratis 3.3.0 cannot elect that follower, which with the longest log would also refuse its vote to all others.
+ * Ratis 3.3.1 cannot elect that follower, which with the longest log would also refuse its vote to all others.
  *
  * <p>Test: {@code InterruptedChangeIT}. Can go when Ratis elects members of the old half of a joint configuration.
  *

@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Points the gRPC connections, which carry votes and snapshots, at the members' current addresses. Ratis 3.3.0 keeps the
+ * Points the gRPC connections, which carry votes and snapshots, at the members' current addresses. Ratis 3.3.1 keeps the
  * first address that it has seen for an id, even that of a failed change or of an old configuration entry that it reads
  * at startup, and has no public method to replace it.
  *

@@ -23,7 +23,7 @@ import org.apache.ratis.server.RaftServer;
  * Serializes the requests of other members that modify this member's disk, and delays each response until everything
  * that it acknowledges is durable. It sits between Raft's transport and Ratis.
  *
- * <p><b>One request at a time</b>, as in the Raft paper. Ratis 3.3.0 checks under its lock whether entries match the
+ * <p><b>One request at a time</b>, as in the Raft paper. Ratis 3.3.1 checks under its lock whether entries match the
  * log, but appends them outside it. In between, entries from another connection may be appended, even from the next
  * leader, and the delayed entries would then truncate them although they were acknowledged. Or the member may grant a
  * vote that the delayed entries would have forbidden. Two appends that overlap inside the log fail with an error, which
@@ -31,7 +31,7 @@ import org.apache.ratis.server.RaftServer;
  * or entries could be appended after this member has won. Heartbeats bypass the queue: they append nothing, and must
  * arrive while entries wait for the disk.
  *
- * <p><b>Durable before acknowledged.</b> Ratis 3.3.0 immediately acknowledges entries that it finds in its log, even if
+ * <p><b>Durable before acknowledged.</b> Ratis 3.3.1 immediately acknowledges entries that it finds in its log, even if
  * their first copy has not been written yet; a response therefore waits for all earlier entries, from any connection.
  * After a truncation, Ratis treats new entries as written when they are not, so the log is checked too. It never syncs
  * the directory of its files (see {@code DurableNames}). It also keeps a term in memory that it failed to write, and

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds threads of Ratis that have ended although the member needs them.
  *
- * <p>Ratis 3.3.0 does not supervise them: most catch exceptions but no errors, and its division reports RUNNING without
+ * <p>Ratis 3.3.1 does not supervise them: most catch exceptions but no errors, and its division reports RUNNING without
  * them. The table lists how each can terminate, according to Ratis' source, and the symptoms:
  *
  * <table>

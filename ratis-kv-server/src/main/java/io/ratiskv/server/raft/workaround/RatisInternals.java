@@ -20,6 +20,7 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.metrics.LeaderElectionMetrics;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageImpl;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.PeerProxyMap;
@@ -28,13 +29,13 @@ import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Uses the methods and fields of Ratis 3.3.0 that the guards need and that are not public. If one is missing, no member
+ * Uses the methods and fields of Ratis 3.3.1 that the guards need and that are not public. If one is missing, no member
  * starts.
  *
  * <p>Test: {@code VoteGuardIT}.
  *
- * <p>Thread: any; except for {@link #pauseElections}, {@link #useElectionTimeout} and the peers, under the division's
- * lock.
+ * <p>Thread: any; except for {@link #pauseElections}, {@link #useElectionTimeout}, {@link #useStorage} and the peers,
+ * under the division's lock.
  */
 final class RatisInternals {
     private static final String REASON = "ratis-kv";
@@ -60,6 +61,8 @@ final class RatisInternals {
     private static final Field ROLE_START = field("server.impl.RoleInfo", "transitionTime");
     private static final Field TERM_FILE_HOLDER = field("server.storage.RaftStorageImpl", "metaFile");
     private static final Field TERM_FILE = field("server.storage.RaftStorageImpl$MetaFile", "ref");
+    private static final Field STORAGE_SUPPLIER = field("server.impl.ServerState", "raftStorage");
+    private static final Field SUPPLIED = field("util.MemoizedBase", "value");
     private static final Field STAGING = field("server.impl.LeaderStateImpl", "stagingState");
     private static final Method FAIL_STAGING = method(
             "LeaderStateImpl$ConfigurationStagingState", "fail", type("server.impl.LeaderStateImpl$BootStrapProgress"));
@@ -108,6 +111,15 @@ final class RatisInternals {
     void disableQuorumCheck() throws IOException {
         Timestamp never = Timestamp.currentTime().addTimeMs(TimeUnit.DAYS.toMillis(36_500));
         reference(ROLE_START, call(ROLE, division)).set(never);
+    }
+
+    /** Before the division starts, which would open a storage itself. */
+    void useStorage(RaftStorageImpl storage) throws IOException {
+        try {
+            SUPPLIED.set(read(STORAGE_SUPPLIER, call(STATE, division)), storage);
+        } catch (IllegalAccessException e) {
+            throw new LinkageError("cannot set " + SUPPLIED, e);
+        }
     }
 
     static void replaceTermFile(RaftStorage storage, RaftStorageMetadataFile file) {

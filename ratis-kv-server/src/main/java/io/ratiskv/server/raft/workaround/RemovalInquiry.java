@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the other members whether this member's removal is committed. A leader of Ratis 3.3.0 stops sending to a member
+ * Asks the other members whether this member's removal is committed. A leader of Ratis 3.3.1 stops sending to a member
  * before that, while an election may still need its vote.
  *
  * <p>The question is a pre-vote, so leaders of all releases respond to it. They request a shutdown if their

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes Ratis replay only the entries that the live store does not contain when a member starts.
  *
- * <p>Ratis 3.3.0 starts after the newest snapshot, which is up to 256 MiB of log earlier, and rereads those entries
+ * <p>Ratis 3.3.1 starts after the newest snapshot, which is up to 256 MiB of log earlier, and rereads those entries
  * only for them to be skipped. It asks for that snapshot once while opening its log, and treats all entries up to it as
  * committed and applied. The entries in the store are both, so that call is given the store's position instead.
  *

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Refuses Raft requests that are addressed to another member, or to an earlier incarnation of this one.
  *
- * <p>Ratis 3.3.0 checks only the group. A member that has lost its disk, or has taken over another's address, would
+ * <p>Ratis 3.3.1 checks only the group. A member that has lost its disk, or has taken over another's address, would
  * vote and acknowledge entries on behalf of a member whose earlier votes and entries it does not have.
  *
  * <p>Test: {@code RequesteeGuardTest}. Can go when Ratis compares the id.

@@ -3,7 +3,7 @@ package io.ratiskv.server.raft.workaround;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 
 /**
- * Marks the chunks of a transfer that omits tables, by numbering them from a high base. Ratis 3.3.0 cannot resume a
+ * Marks the chunks of a transfer that omits tables, by numbering them from a high base. Ratis 3.3.1 cannot resume a
  * transfer, and installs whatever files it receives. A follower recognizes these chunks by their numbers, and Ratis
  * alone rejects them as out of order, instead of replacing the data with an incomplete snapshot.
  *

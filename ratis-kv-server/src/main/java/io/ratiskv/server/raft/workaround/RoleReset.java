@@ -10,7 +10,7 @@ import org.apache.ratis.server.RaftServer;
 /**
  * Restores a member's role without a restart by making it a follower, which is safe for any member at any time.
  *
- * <p>Ratis 3.3.0 has no method for this, but does it when it receives a vote request. This class therefore sends the
+ * <p>Ratis 3.3.1 has no method for this, but does it when it receives a vote request. This class therefore sends the
  * member such a request, on behalf of the member that it would vote for anyway and with an empty log, so that no vote
  * is granted.
  *

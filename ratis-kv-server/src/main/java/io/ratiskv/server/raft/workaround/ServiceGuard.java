@@ -10,7 +10,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 /**
  * Refuses every call on the Raft port that is not for the member-to-member service, before any of it is read.
  *
- * <p>Ratis 3.3.0 always serves its own client and admin services on the same port. Their requests could append foreign
+ * <p>Ratis 3.3.1 always serves its own client and admin services on the same port. Their requests could append foreign
  * entries, change the group without {@code membership}, and delete a member's log. This process calls its own Ratis
  * directly for such operations, never over the network.
  *

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>A chunk from a former leader, or one that does not continue the current transfer, changes nothing.
  *   <li>If the log contains the snapshot's last entry, the log is kept and nothing is installed (step 6).
- *   <li>Otherwise the whole log is discarded (step 7). Ratis 3.3.0 deletes only the segments that end within the
+ *   <li>Otherwise the whole log is discarded (step 7). Ratis 3.3.1 deletes only the segments that end within the
  *       snapshot, so the conflicting entries from the snapshot's index on are truncated first.
  *   <li>The configuration changes only with the chunk that completes the snapshot, and is on disk before that chunk.
  *   <li>A snapshot replaces nothing unless all its files have arrived intact or were kept; see {@link KeptTables}.
@@ -151,7 +151,7 @@ final class SnapshotGuard {
 
     /**
      * Fails between the installation of a snapshot and the moment the state machine has loaded it. The log is empty
-     * then, and Ratis 3.3.0 would compare a candidate's log with the previous snapshot.
+     * then, and Ratis 3.3.1 would compare a candidate's log with the previous snapshot.
      */
     void requireKnownLastEntry() throws IOException {
         if (log.getLastEntryTermIndex() != null) {
@@ -191,7 +191,7 @@ final class SnapshotGuard {
                         .equals(info.getLeaderId());
     }
 
-    /** Ratis 3.3.0 compares only the chunk's number, so it would complete one transfer with a chunk of another. */
+    /** Ratis 3.3.1 compares only the chunk's number, so it would complete one transfer with a chunk of another. */
     private void requireInOrder(SnapshotChunkProto chunk) throws IOException {
         if (chunk.getRequestIndex() == 0) {
             transferId = chunk.getRequestId();

@@ -3,7 +3,7 @@ package io.ratiskv.server.raft.workaround;
 /**
  * Determines which entries need not be applied because the snapshot being installed contains them.
  *
- * <p>Ratis 3.3.0 closes the state for an installation, but continues to apply entries that it learns are committed. A
+ * <p>Ratis 3.3.1 closes the state for an installation, but continues to apply entries that it learns are committed. A
  * member that had stalled would then halt, because it cannot apply them. A leader sends a snapshot only when its own
  * log starts after the end of the member's, so the snapshot contains every entry that the member had at that time.
  * Later entries must be applied; they arrive only if the leader has abandoned the transfer.

@@ -8,7 +8,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Ends a membership change whose new member is still catching up. Ratis 3.3.0 does that only after the member has been
+ * Ends a membership change whose new member is still catching up. Ratis 3.3.1 does that only after the member has been
  * silent for the staging timeout, or when the leader steps down.
  *
  * <p>Test: {@code StagingIT}. Can go when Ratis can cancel a change.

@@ -8,7 +8,7 @@ import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.util.function.CheckedSupplier;
 
 /**
- * Keeps a leader's requests from a member that is stopping. Ratis 3.3.0 closes its division before its port, and logs an
+ * Keeps a leader's requests from a member that is stopping. Ratis 3.3.1 closes its division before its port, and logs an
  * error for each request that arrives in between.
  *
  * <p>Test: {@code StoppingMemberIT}. Can go when Ratis closes its port first.

@@ -6,7 +6,7 @@ import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 
 /**
- * Writes a term that Ratis could not write: Ratis 3.3.0 tries once, then keeps it in memory only. Test: {@code
+ * Writes a term that Ratis could not write: Ratis 3.3.1 tries once, then keeps it in memory only. Test: {@code
  * TermFileTest}. Can go when Ratis writes it again.
  */
 public final class TermFile {

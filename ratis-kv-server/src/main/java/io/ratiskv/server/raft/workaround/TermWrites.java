@@ -16,7 +16,7 @@ import org.apache.ratis.util.TimeDuration;
  *
  * <p>The file's name is synced in the background after each write, so a candidate collects its votes meanwhile.
  *
- * <p>Ratis 3.3.0 gives an election one election timeout, although each vote takes two syncs. A member that has voted
+ * <p>Ratis 3.3.1 gives an election one election timeout, although each vote takes two syncs. A member that has voted
  * therefore waits longer, in proportion to its own write. Other disks may be slower still, so each further term without
  * a leader adds one more timeout. No vote is awaited for longer than Raft's request timeout.
  *

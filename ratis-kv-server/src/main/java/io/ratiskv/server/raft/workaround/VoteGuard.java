@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Grants the votes that Ratis 3.3.0 refuses only because the voter's configuration lacks the candidate or the voter.
+ * Grants the votes that Ratis 3.3.1 refuses only because the voter's configuration lacks the candidate or the voter.
  * That configuration may be outdated, and only a leader can update it (Ongaro's dissertation, section 4.1).
  *
  * <p>Such a vote requires a log that is at least as recent as the voter's, and a later term, in which the voter cannot

@@ -7,7 +7,7 @@ import org.apache.ratis.util.AwaitForSignal;
 /**
  * The signal for which a log appender waits between two rounds.
  *
- * <p>Ratis 3.3.0 loses a signal that arrives while no thread is waiting. An entry that is appended after the appender
+ * <p>Ratis 3.3.1 loses a signal that arrives while no thread is waiting. An entry that is appended after the appender
  * has checked the log and before it waits would be sent only with the next heartbeat or signal. This class retains the
  * signal.
  *

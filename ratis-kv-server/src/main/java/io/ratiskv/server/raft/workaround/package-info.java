@@ -1,5 +1,5 @@
 /**
- * Workarounds for defects and quirks of Ratis 3.3.0. Each class names the quirk, the test that demonstrates it, and the
+ * Workarounds for defects and quirks of Ratis 3.3.1. Each class names the quirk, the test that demonstrates it, and the
  * condition for removing the class. {@code docs/internals/ratis.md} lists them, together with the quirks that are handled
  * elsewhere.
  *

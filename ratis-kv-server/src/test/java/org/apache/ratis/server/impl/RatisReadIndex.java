@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Ratis 3.3.0's own linearizable read index, which it keeps to its package: put in the place of our read barrier to show
+ * Ratis 3.3.1's own linearizable read index, which it keeps to its package: put in the place of our read barrier to show
  * that the paused-leader test would notice.
  */
 public final class RatisReadIndex {
