@@ -8,6 +8,7 @@ import io.ratiskv.client.Bytes;
 import io.ratiskv.client.CasResult;
 import io.ratiskv.client.Delete;
 import io.ratiskv.client.DeleteResult;
+import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.Event;
 import io.ratiskv.client.KeyNotFoundException;
 import io.ratiskv.client.KeyRange;
@@ -122,6 +123,9 @@ interface KeysContract extends ContractFixture {
                 LeaseNotFoundException.class,
                 () -> db().put(Put.of(key("a"), "1").withLease(7)));
         assertThat(db().get(key("a"))).isEmpty();
+        assertThat(refused(LeaseNotFoundException.class, () -> db().leases().timeToLive(7, false))
+                        .detail())
+                .isEqualTo(ErrorDetail.of(ErrorDetail.Kind.MISSING_LEASE, "7"));
     }
 
     @Test

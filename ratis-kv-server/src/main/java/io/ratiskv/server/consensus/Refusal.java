@@ -74,6 +74,12 @@ public record Refusal(
                 .field(queue);
     }
 
+    /** {@code LEASE_NOT_FOUND}, with the lease's id as the actual value. */
+    public static Refusal leaseNotFound(long id) {
+        return of(ErrorCode.LEASE_NOT_FOUND, "lease " + id + " does not exist, or has ended")
+                .limit(0, id);
+    }
+
     /** {@code COMPACTED} or {@code FUTURE_REVISION}, with the revision that may be read instead. */
     public static Refusal revision(ErrorCode code, String message, long revision) {
         return new Refusal(code, message, "", revision, 0, 0, 0, null, null, ByteString.EMPTY);

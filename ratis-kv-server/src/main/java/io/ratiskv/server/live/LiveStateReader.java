@@ -109,8 +109,7 @@ public final class LiveStateReader implements StateReader {
     @Override
     public LeaseTimeToLiveResponse timeToLive(LeaseTimeToLiveRequest request) {
         return withinBound(answer(() -> state().leases().timeToLive(request, logTime.atMostMs()))
-                .orElseThrow(() -> new ReadRefusedException(Refusal.of(
-                        ErrorCode.LEASE_NOT_FOUND, "lease " + request.getId() + " does not exist, or has ended"))));
+                .orElseThrow(() -> new ReadRefusedException(Refusal.leaseNotFound(request.getId()))));
     }
 
     static LeaseTimeToLiveResponse withinBound(LeaseTimeToLiveResponse answer) {

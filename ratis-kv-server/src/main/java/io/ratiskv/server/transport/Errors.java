@@ -36,6 +36,9 @@ final class Errors {
                 .setActual(refusal.actual())
                 .setRetryAfterMs(refusal.retryAfterMs())
                 .setKey(refusal.key());
+        if (refusal.code() == ErrorCode.LEASE_NOT_FOUND) {
+            error.setReason(Error.Reason.MISSING_LEASE).setSubject(Long.toString(refusal.actual()));
+        }
         String leaderId = refusal.leaderId();
         if (leaderId != null) {
             LeaderHint.Builder hint = LeaderHint.newBuilder().setMemberId(leaderId);
