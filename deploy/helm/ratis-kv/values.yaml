@@ -110,7 +110,7 @@ security:
   enabled: false
   # The first step in securing a running cluster: members accept connections with and without TLS.
   acceptPlaintext: false
-  # Lets pods log in with a token of their service account for the audience NAME.NAMESPACE.svc. Needs log format 8.
+  # Lets pods log in with a token of their service account for the audience NAME.NAMESPACE.svc.
   serviceAccountLogin: false
   # Creates the users `backup` and `monitoring` if they are needed and do not exist.
   createUsers: true
@@ -136,8 +136,7 @@ security:
 apply:
   # The text of the file: write `file: |` and indent it, or pass --set-file apply.file=FILE.
   file: ""
-  # Removes the users and roles that the file omits, except for the chart's own, and with that key the
-  # administrators' bindings.
+  # Removes the users and roles that the file omits, except for the chart's own.
   prune: false
 
 # Serves etcd's protocol and the HTTP API beside each member.

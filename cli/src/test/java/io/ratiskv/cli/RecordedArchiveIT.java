@@ -231,6 +231,11 @@ final class RecordedArchiveIT {
         public void archived(String endpoint, String archiveId, long index) {}
 
         @Override
+        public List<String> archives(String endpoint) {
+            return List.of();
+        }
+
+        @Override
         public Copy openCopy(String endpoint) {
             throw new AssertionError("the recorded base is intact");
         }

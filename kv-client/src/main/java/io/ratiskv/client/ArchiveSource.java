@@ -29,9 +29,7 @@ public interface ArchiveSource {
     /**
      * Returns the ids of the archives for which the member at {@code endpoint} keeps its log.
      */
-    default List<String> archives(String endpoint) {
-        return List.of();
-    }
+    List<String> archives(String endpoint);
 
     /**
      * Has a member copy its store, with every write that was acknowledged before this call. The member discards the copy

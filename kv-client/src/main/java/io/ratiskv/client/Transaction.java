@@ -53,8 +53,7 @@ public interface Transaction {
      *
      * <p>Callbacks run on a thread that waits for a read or on a background thread, <b>possibly at the same time</b>,
      * and may block or use the transaction. The commit waits for all started reads, which can conflict like any other.
-     * An exception of a stage that is neither joined nor handled by a later stage fails the transaction. Unless an
-     * implementation overrides this method, it reads before it returns.
+     * An exception of a stage that is neither joined nor handled by a later stage fails the transaction.
      */
     CompletableFuture<Optional<KeyValue>> getAsync(Bytes key);
 
@@ -88,8 +87,7 @@ public interface Transaction {
 
     /**
      * Like {@link #range}, but a change of these keys causes no conflict. The transaction can therefore commit although
-     * the result is outdated, so do not use it for a value from which a write is computed. Unless an implementation
-     * overrides this method, it is an ordinary read.
+     * the result is outdated, so do not use it for a value from which a write is computed.
      */
     RangeResult peek(Range range);
 
@@ -174,8 +172,7 @@ public interface Transaction {
 
     /**
      * Deletes all keys that are in a range when the transaction commits, except those that it writes after this call.
-     * The range is not read, and so causes no conflict. Unless an implementation overrides this method, it reads the
-     * keys and deletes each.
+     * The range is not read, and so causes no conflict.
      */
     void deleteRange(KeyRange keys);
 

@@ -114,7 +114,8 @@ public final class DefinitionsFile {
         Node document = parsed.orElseThrow(() -> empty(name));
         // The key defaults has no effect; see DefinitionsExport.HEADER.
         YamlMapping root = new YamlMapping(new Place(name, 1), "the file", document, "use 'kvctl user password'")
-                .allow("defaults", "roles", "users", "queues", "topics", "bindings");
+                .allowUnlisted("defaults")
+                .allow("roles", "users", "queues", "topics", "bindings");
         hasContent = true;
         section(root, "role", this::role);
         section(root, "user", this::user);

@@ -46,7 +46,6 @@ final class Receipts {
 
     /** Creates the receipt queue, or gives it the dedupe time that the target has now. */
     void prepare() {
-
         try {
             defineIfAllowed();
             queues.send(emptyReceipt());

@@ -55,7 +55,6 @@ public final class LeaseRpcs {
     public static Rpc.Query<List<Duration>> keepAlive(List<LeaseRef> leases) {
         LeaseKeepAliveRequest.Builder renewal = LeaseKeepAliveRequest.newBuilder();
         leases.forEach(lease -> renewal.addIds(lease.id()));
-
         if (leases.stream().anyMatch(LeaseRef::isExact)) {
             leases.forEach(lease -> renewal.addGrants(lease.grant()));
         }
@@ -99,7 +98,6 @@ public final class LeaseRpcs {
     /** Lists those of up to 1,000 leases that exist. Ignores the limit on calls. */
     public static Rpc<List<LeaseInfo>> list(List<Long> ids) {
         var query = LeaseListRequest.newBuilder().addAllIds(ids).setLimit(ids.size());
-
         return Rpc.query(request -> request.setLeaseList(query), Response::hasLeaseList, LeaseRpcs::listed)
                 .unlimited();
     }

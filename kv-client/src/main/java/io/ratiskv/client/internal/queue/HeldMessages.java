@@ -114,7 +114,6 @@ final class HeldMessages {
     }
 
     private void add(HeldMessage held, long nowNanos) {
-
         // A timeout or a crash fails a whole batch. Retrying each message alone finds the one that caused it.
         held.batchMax = held.message.failures() > 0 ? 1 : batchSize;
         held.stateNanos = nowNanos;
@@ -226,7 +225,6 @@ final class HeldMessages {
         HeldMessage held = byToken.remove(token);
         if (held != null) {
             count(held, -1);
-
             if (held.state == State.ACTIVE && !held.returning) {
                 throttle.progressed();
             }

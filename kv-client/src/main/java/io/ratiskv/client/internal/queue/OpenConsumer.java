@@ -405,7 +405,6 @@ final class OpenConsumer {
     private void check() {
         long now = System.nanoTime();
         boolean notifies;
-
         lock.lock();
         try {
             checking = false;
@@ -417,7 +416,6 @@ final class OpenConsumer {
             } else if (now - readySinceNanos >= held.handlerNanos()) {
                 idle = true;
             }
-
             scheduleCheck();
         } finally {
             lock.unlock();

@@ -56,8 +56,10 @@ record TlsFailure(String reason, Kind kind) {
         if (alert.find()) {
             return OF_CERTIFICATE.matcher(alert.group(1)).matches()
                     ? new TlsFailure(
-                            "refuses this client's certificate (" + alert.group(1) + "): " + meaning(alert.group(1))
-                                    + "; the member's log names the cause",
+                            // Java's TLS sends certificate_unknown for every cause.
+                            "refuses this client's certificate (" + alert.group(1) + "): it is revoked, expired or not"
+                                    + " trusted there, an intermediate certificate is missing, or this port is not for"
+                                    + " clients; the member's log names the cause",
                             Kind.CLIENT)
                     : new TlsFailure("ended the TLS handshake (" + alert.group(1) + ")", Kind.PASSING);
         }
@@ -65,19 +67,6 @@ record TlsFailure(String reason, Kind kind) {
         return certificate != null
                 ? new TlsFailure(wrong(certificate), Kind.CERTIFICATE)
                 : new TlsFailure("TLS failed: " + cause.getMessage(), Kind.PASSING);
-    }
-
-    /** Java's TLS sends certificate_unknown for every cause. Members up to release 0.3 send the specific alerts. */
-    private static String meaning(String alert) {
-        return switch (alert) {
-            case "certificate_revoked" -> "it or one of its authorities was revoked";
-            case "certificate_expired" -> "it or one of its authorities has expired";
-            case "unknown_ca" ->
-                "its authority is not in clients-ca.crt there, or an intermediate certificate is missing";
-            default ->
-                "it is revoked, expired or not trusted there, an intermediate certificate is missing, or this port is"
-                        + " not for clients";
-        };
     }
 
     /** What is wrong with the member's certificate. */
