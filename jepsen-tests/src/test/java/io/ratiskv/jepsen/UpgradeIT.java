@@ -105,7 +105,7 @@ class UpgradeIT {
                 restartAll(cluster, newCommands, traffic);
 
                 restartAll(cluster, oldCommands, traffic);
-                // The other two keep files of the new build, which name the former members.
+                // The new build must start on disks whose members the old one has changed.
                 wipeAndAwaitSnapshot(cluster, cluster.follower());
                 restartAll(cluster, newCommands, traffic);
 
