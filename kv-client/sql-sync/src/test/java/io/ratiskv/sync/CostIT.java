@@ -212,6 +212,8 @@ final class CostIT {
         prepare(engine);
         execute(ITEMS);
         assertBacklogCost("outbox", outbox(), "kv_outbox", this::messages);
+        Cost counting = report("outbox, restart", meter.measure(BACKLOG, () -> stepUntilIdle(outbox())));
+        assertThat(counting.rows()).as("a new relay reads each kept row about once").isLessThan(1.5);
         fixture.db().queues().deleteWithMessages(shop.name());
     }
 

@@ -436,6 +436,6 @@ final class FollowerRestoreIT {
         pass(QuietPeriod.DEFAULT);
         follower.load();
         assertThat(tables.database().count("copies WHERE processed = 7")).isEqualTo(3);
-        assertThat(follower.notes()).singleElement().asString().contains("no field has written", "processed");
+        assertThat(follower.notes()).isEmpty();
     }
 }

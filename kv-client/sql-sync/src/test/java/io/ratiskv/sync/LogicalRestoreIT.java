@@ -169,7 +169,7 @@ final class LogicalRestoreIT {
     @Test
     void a_service_that_starts_during_a_restore_creates_no_tables_and_sends_after_the_restore() throws Exception {
         dumpAndRelay(Engine.POSTGRESQL);
-        shop.execute("DROP TABLE kv_outbox, kv_bookmarks");
+        shop.execute("DROP TABLE kv_outbox, kv_bookmarks, kv_retention, kv_relayed_" + shop.name());
 
         Outbox service = fixture.closeLater(Outbox.of(fixture.db(), outbox));
 
