@@ -157,7 +157,8 @@ final class CostIT {
         Cost cost = report(kind + ", backlog", meter.measure(BACKLOG, () -> stepUntilIdle(job)));
         assertThat(shop.count(table)).isZero();
         assertThat(cost.roundTrips()).isLessThan(0.2);
-        assertThat(cost.rows()).isLessThan(kind.equals("outbox") ? 9 : 5.5);
+        // An outbox may count its kept rows for the cap during the measurement, which takes one more for each.
+        assertThat(cost.rows()).isLessThan(kind.equals("outbox") ? 10 : 5.5);
     }
 
     private SteppedJob outbox() {
