@@ -88,7 +88,6 @@ public final class Follow implements Job {
      * Has no effect, because every follower is strict.
      *
      * @throws IllegalArgumentException for false
-     * @hidden
      */
     public Follow strict(boolean isStrict) {
         if (!isStrict) {

@@ -64,11 +64,7 @@ public final class OutboxTable implements Job {
         return new OutboxTable(name, pool, table, createsTables, period);
     }
 
-    /**
-     * The same as {@link #keepRelayed}.
-     *
-     * @hidden
-     */
+    /** The same as {@link #keepRelayed}. */
     public OutboxTable keepRelayedIfPossible(Duration period) {
         return keepRelayed(period);
     }
@@ -77,7 +73,6 @@ public final class OutboxTable implements Job {
      * Has no effect, because every outbox holds the rows for a topic that has no binding.
      *
      * @throws IllegalArgumentException for false
-     * @hidden
      */
     public OutboxTable requireBinding(boolean require) {
         if (!require) {
