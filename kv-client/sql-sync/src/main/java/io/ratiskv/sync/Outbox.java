@@ -202,7 +202,7 @@ public final class Outbox implements AutoCloseable {
         // one whose headers leave no room for its origin.
         Message checked = message.group(message.group());
         if (settings.keepsRelayed()) {
-            Message unused = Origin.named("", Instant.now()).attachTo(checked);
+            Message _ = Origin.named("", Instant.now()).attachTo(checked);
         }
         rows.insert(transaction, checked, timeoutSeconds);
         wake();
