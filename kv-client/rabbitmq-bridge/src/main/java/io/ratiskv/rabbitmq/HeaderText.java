@@ -27,16 +27,13 @@ final class HeaderText {
     }
 
     private static String plain(@Nullable Object value) {
-        if (value == null) {
-            return "";
-        } else if (value instanceof LongString text) {
-            return new String(text.getBytes(), UTF_8);
-        } else if (value instanceof Date time) {
-            return time.toInstant().toString();
-        } else if (value instanceof byte[] bytes) {
-            return Base64.getEncoder().encodeToString(bytes);
-        }
-        return value.toString();
+        return switch (value) {
+            case null -> "";
+            case LongString text -> new String(text.getBytes(), UTF_8);
+            case Date time -> time.toInstant().toString();
+            case byte[] bytes -> Base64.getEncoder().encodeToString(bytes);
+            default -> value.toString();
+        };
     }
 
     private static String json(@Nullable Object value, int depth) {

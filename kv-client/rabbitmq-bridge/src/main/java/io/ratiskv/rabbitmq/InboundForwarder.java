@@ -211,19 +211,21 @@ final class InboundForwarder implements Forwarder {
             throws IOException, InterruptedException {
         Message message = first.message();
         String deliveryCount = message.headers().getOrDefault(MessageConverter.DELIVERY_COUNT, "");
-        if (refusal instanceof DuplicateMessageException duplicate) {
-            dropOrRename(subscription, first, duplicate);
-        } else if (refusal instanceof InvalidRequestException) {
-            resumed();
-            pending.remove();
-            rejectOrSkip(subscription, first.tag(), deliveryCount, cannotTake(message.messageId(), refusal));
-        } else if (refusal instanceof QueueFullException full && target.neverFits(message, full)) {
-            // Never rejected: it fits once an operator raises the queue's limit.
-            resumed();
-            pending.remove();
-            skip(subscription, deliveryCount, cannotTake(message.messageId(), refusal));
-        } else {
-            waitForCluster(refusal);
+        switch (refusal) {
+            case DuplicateMessageException duplicate -> dropOrRename(subscription, first, duplicate);
+            case InvalidRequestException _ -> {
+                resumed();
+                pending.remove();
+                rejectOrSkip(subscription, first.tag(), deliveryCount, cannotTake(message.messageId(), refusal));
+            }
+            case QueueFullException full
+            when target.neverFits(message, full) -> {
+                // Never rejected: it fits once an operator raises the queue's limit.
+                resumed();
+                pending.remove();
+                skip(subscription, deliveryCount, cannotTake(message.messageId(), refusal));
+            }
+            default -> waitForCluster(refusal);
         }
     }
 

@@ -270,7 +270,7 @@ public final class JdbcInbox {
      * @throws TooLateException if the step was undone, and so must not run
      */
     public void once(Connection transaction, String key, Work work) throws SQLException {
-        String unused = once(transaction, key, () -> {
+        String _ = once(transaction, key, () -> {
             work.run();
             return "";
         });

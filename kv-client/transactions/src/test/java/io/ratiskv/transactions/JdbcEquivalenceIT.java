@@ -376,14 +376,11 @@ final class JdbcEquivalenceIT {
         private void setOnPostgres(Action action, int number, boolean isLocal) throws SQLException {
             String scope = isLocal ? "SET LOCAL " : "SET ";
             String schema = number % 3 == 0 ? "public" : "tenant";
-            if (action == Action.SET_SCHEMA) {
-                connection.setSchema(schema);
-            } else if (action == Action.SET_SEARCH_PATH) {
-                execute(scope + "search_path = " + schema);
-            } else if (action == Action.SET_ROLE) {
-                execute(scope + "ROLE " + (number % 3 == 0 ? "NONE" : "clerk"));
-            } else {
-                execute("SELECT set_config('app.label', 'label" + number + "', " + isLocal + ")");
+            switch (action) {
+                case SET_SCHEMA -> connection.setSchema(schema);
+                case SET_SEARCH_PATH -> execute(scope + "search_path = " + schema);
+                case SET_ROLE -> execute(scope + "ROLE " + (number % 3 == 0 ? "NONE" : "clerk"));
+                default -> execute("SELECT set_config('app.label', 'label" + number + "', " + isLocal + ")");
             }
         }
 

@@ -42,7 +42,7 @@ final class SagaInputs {
     /** Repeating a pending command, or retrying a saga that is not stuck, only sends a turn. */
     void command(String id, Command command) {
         try {
-            boolean unused = queues.recreating(() -> command(id, command, true));
+            boolean _ = queues.recreating(() -> command(id, command, true));
         } catch (QueueFullException full) {
             // Compensation is the way to end the sagas that fill the queue. Each finds it with its next turn.
             if (command != Command.COMPENSATE || !command(id, command, false)) {

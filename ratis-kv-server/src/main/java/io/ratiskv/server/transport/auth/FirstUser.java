@@ -62,7 +62,7 @@ public final class FirstUser {
     }
 
     /** Only logs the outcome; the next check retries if necessary. */
-    private final class Outcome implements WriteReply {
+    private static final class Outcome implements WriteReply {
         @Override
         public void answered(byte[] response) {
             LOG.info("This cluster starts secured: its first user is admin, who authenticates by certificate.");

@@ -134,29 +134,27 @@ public final class Json {
     }
 
     private static void write(JsonGenerator generator, Object value) throws IOException {
-        if (value instanceof Map<?, ?> fields) {
-            generator.writeStartObject();
-            for (Map.Entry<?, ?> field : fields.entrySet()) {
-                generator.writeFieldName((String) field.getKey());
-                write(generator, field.getValue());
+        switch (value) {
+            case Map<?, ?> fields -> {
+                generator.writeStartObject();
+                for (Map.Entry<?, ?> field : fields.entrySet()) {
+                    generator.writeFieldName((String) field.getKey());
+                    write(generator, field.getValue());
+                }
+                generator.writeEndObject();
             }
-            generator.writeEndObject();
-        } else if (value instanceof List<?> elements) {
-            generator.writeStartArray();
-            for (Object element : elements) {
-                write(generator, element);
+            case List<?> elements -> {
+                generator.writeStartArray();
+                for (Object element : elements) {
+                    write(generator, element);
+                }
+                generator.writeEndArray();
             }
-            generator.writeEndArray();
-        } else if (value instanceof Numeral number) {
-            generator.writeNumber(number.text());
-        } else if (value instanceof Number number) {
-            generator.writeNumber(number.longValue());
-        } else if (value instanceof Boolean flag) {
-            generator.writeBoolean(flag);
-        } else if (value instanceof Null) {
-            generator.writeNull();
-        } else {
-            generator.writeString((String) value);
+            case Numeral number -> generator.writeNumber(number.text());
+            case Number number -> generator.writeNumber(number.longValue());
+            case Boolean flag -> generator.writeBoolean(flag);
+            case Null _ -> generator.writeNull();
+            case null, default -> generator.writeString((String) value);
         }
     }
 
