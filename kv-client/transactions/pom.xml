@@ -130,6 +130,7 @@
             <activation><property><name>quick</name><value>!true</value></property></activation>
             <dependencies>
                 <dependency><groupId>io.ratiskv</groupId><artifactId>kv-test-fixtures</artifactId><scope>test</scope></dependency>
+                <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
             </dependencies>
         </profile>
     </profiles>

@@ -33,8 +33,11 @@ final class TurnQueues {
         }
     }
 
+    /** A queue that exists needs no permission to create it. */
     private void createIfMissing(String queue) {
-        db.queues().declare(QueueSpec.of(queue).failuresMax(Names.QUEUE_FAILURES_MAX));
+        if (db.queues().find(queue).isEmpty()) {
+            db.queues().declare(QueueSpec.of(queue).failuresMax(Names.QUEUE_FAILURES_MAX));
+        }
         known.add(queue);
     }
 }
