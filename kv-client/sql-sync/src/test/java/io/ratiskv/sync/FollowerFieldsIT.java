@@ -152,7 +152,13 @@ final class FollowerFieldsIT {
     @Test
     void a_binary_column_without_a_capture_requires_a_base64_declaration() throws Exception {
         create(Engine.POSTGRESQL, "CREATE TABLE copies (id INT PRIMARY KEY, name BYTEA)");
-        assertThat(tables.sync().check(ledger())).singleElement().asString().contains("column name", "base64");
+        assertThat(tables.sync().check(ledger().columns("id", "name")))
+                .singleElement()
+                .asString()
+                .contains("column name", "base64");
+        Readiness unlisted = tables.sync().check(ledger(), List.of());
+        assertThat(unlisted.problems()).isEmpty();
+        assertThat(unlisted.notes()).singleElement().asString().contains("column name", "base64");
         tables.put("1", "{'name':'john'}");
         send("{'id':1,'name':'john'}");
 

@@ -102,6 +102,94 @@ final class OwnColumnsIT {
         assertThat(tables.copies()).containsExactly("1|null|null|0");
     }
 
+    @OnEachDialect
+    void a_new_field_for_a_column_with_data_blocks_until_it_is_ignored(Engine engine) throws Exception {
+        tables = SyncedTables.on(fixture, engine, COPIES);
+        tables.put("1", "{'n':1}");
+        tables.put("2", "{'n':2}");
+        SteppedJob follower = tables.stepped(tables.follow()).load();
+        tables.execute("UPDATE copies SET own = 5, credit = 5000");
+
+        tables.put("1", "{'n':3,'own':null,'credit':1}");
+
+        assertThat(follower.blocked()).contains("column own ", "column credit ", "setting ignore");
+        assertThatThrownBy(() -> tables.repair(tables.follow())).hasMessageContaining("column own ");
+        tables.put("2", "{'n':2,'own':2}");
+        assertThatThrownBy(() -> tables.repair(tables.follow())).hasMessageContaining("column own ");
+        assertEqual(tables.repair(tables.follow().ignore("own", "credit")), 2);
+        assertThat(tables.copies()).containsExactly("1|3|5|5000", "2|2|5|5000");
+    }
+
+    @OnEachServer
+    void a_new_field_needs_no_operator_if_its_column_has_only_its_default(Engine engine) throws Exception {
+        tables = SyncedTables.on(fixture, engine, "CREATE TABLE copies (id INT PRIMARY KEY, n INT)");
+        tables.put("1", "{}");
+        tables.put("2", "{}");
+        SteppedJob follower = tables.stepped(tables.follow()).load();
+        tables.execute("ALTER TABLE copies ADD a BIGINT NOT NULL DEFAULT -1, ADD b VARCHAR(9) DEFAULT 'it''s (?)',"
+                + " ADD c DECIMAL(5,2) DEFAULT 1.5, ADD d BOOLEAN DEFAULT FALSE, ADD e DATE DEFAULT '2000-01-01'");
+        follower.inspect().load();
+
+        tables.put("1", "{'n':1,'a':2,'b':'x','c':3,'d':true,'e':'2001-02-03'}");
+
+        follower.until(() -> assertThat(tables.database().rows("SELECT n, a FROM copies ORDER BY id"))
+                .containsExactly("1|2", "null|-1"));
+    }
+
+    @Test
+    void a_job_that_ignores_a_field_or_omits_its_column_releases_the_column() throws Exception {
+        tables = SyncedTables.on(fixture, Engine.POSTGRESQL, COPIES);
+        tables.put("1", "{'n':1,'OWN':null}");
+        tables.put("2", "{'n':2}");
+        tables.stepped(tables.follow()).load().close();
+        tables.execute("UPDATE copies SET own = 5");
+
+        assertEqual(tables.repair(tables.follow().ignore("OWN")), 2);
+        assertThat(tables.copies()).containsExactly("1|1|5|0", "2|2|5|0");
+        assertThatThrownBy(() -> tables.repair(tables.follow())).hasMessageContaining("column own ");
+
+        tables.put("1", "{}");
+        tables.put("2", "{}");
+        assertEqual(tables.repair(tables.follow().columns("credit").optional("credit")), 2);
+        tables.execute("UPDATE copies SET n = 7");
+        assertEqual(tables.repair(tables.follow().ignore("OWN")), 2);
+        assertThat(tables.copies()).containsExactly("1|7|5|0", "2|7|5|0");
+    }
+
+    @Test
+    void a_rejected_value_takes_no_column() throws Exception {
+        tables = SyncedTables.on(fixture, Engine.POSTGRESQL, COPIES);
+        tables.put("1", "{'n':1}");
+        SteppedJob follower = tables.stepped(tables.follow()).load();
+        tables.put("1", "{'own':1,'credit':null}");
+        assertThat(follower.blocked()).contains("credit");
+        tables.execute("UPDATE copies SET own = 5");
+
+        tables.put("1", "{'n':2}");
+
+        follower.until(() -> assertThat(tables.copies()).containsExactly("1|2|5|0"));
+    }
+
+    @Test
+    void a_binary_or_unsupported_column_is_a_problem_only_if_a_value_fills_it() throws Exception {
+        tables = SyncedTables.on(
+                fixture, Engine.POSTGRESQL, "CREATE TABLE copies (id INT PRIMARY KEY, n INT, photo BYTEA)");
+        tables.put("1", "{'n':1}");
+        assertThat(tables.sync().check(tables.follow())).isEmpty();
+        tables.execute("ALTER TABLE copies ADD scan OID");
+        assertThat(tables.sync().check(tables.follow())).isEmpty();
+        tables.stepped(tables.follow()).load().close();
+
+        tables.put("1", "{'photo':'john'}");
+        assertThat(tables.sync().check(tables.follow()))
+                .singleElement()
+                .asString()
+                .contains("photo", "base64");
+        tables.put("1", "{'scan':1}");
+        assertThatThrownBy(() -> tables.repair(tables.follow()))
+                .hasMessageContainingAll("column scan", "unsupported type oid");
+    }
+
     /** Creates what a follower of release 0.8 has stored once its table was up to date. */
     private void followedByRelease08(String columnsDigest, String rows) throws Exception {
         Follow follow = tables.follow();
@@ -150,6 +238,56 @@ final class OwnColumnsIT {
 
         assertEqual(tables.repair(tables.follow().columns("n")), 2);
         assertThat(tables.copies()).containsExactly("1|1|1|0", "2|2|6|0");
+    }
+
+    @Test
+    void an_upgrade_during_a_load_accepts_the_rows_that_the_load_has_not_reached() throws Exception {
+        tables = SyncedTables.on(fixture, Engine.POSTGRESQL, COPIES);
+        tables.put("1", "{'n':1,'own':1}");
+        tables.put("2", "{'n':2,'own':2}");
+        tables.put("2", "{'n':2}");
+        tables.put("3", "{'n':4}");
+        followedByRelease08(COPIES_DIGEST, "(1, 1, 1, 0), (2, 2, 2, 0), (3, 3, 3, 0)");
+        tables.execute("UPDATE kv_bookmarks SET revision = -revision");
+
+        tables.stepped(tables.follow()).load();
+
+        assertThat(tables.copies()).containsExactly("1|1|1|0", "2|2|null|0", "3|4|null|0");
+    }
+
+    @Test
+    void an_upgrade_behind_the_history_accepts_a_changed_key_and_names_its_doubt_about_another() throws Exception {
+        tables = SyncedTables.on(fixture, Engine.POSTGRESQL, COPIES);
+        tables.put("1", "{'own':1}");
+        tables.put("2", "{'own':2}");
+        tables.put("3", "{}");
+        followedByRelease08(COPIES_DIGEST, "(1, NULL, 1, 0), (2, NULL, 2, 0), (3, NULL, 3, 0)");
+        tables.put("2", "{}");
+        tables.put("1", "{'own':1}");
+        fixture.db().admin().compact(StoreCalls.revision(fixture.db(), tables.prefix()));
+        SteppedJob follower = tables.stepped(tables.follow());
+
+        assertThat(follower.blocked()).contains("column own ", tables.prefix() + "3", "compacted or restored");
+
+        tables.execute("UPDATE copies SET own = NULL WHERE id = 3");
+        follower.until(
+                () -> assertThat(tables.copies()).containsExactly("1|null|1|0", "2|null|null|0", "3|null|null|0"));
+    }
+
+    @Test
+    void after_a_rollback_deleting_the_list_finds_the_columns_that_release_0_8_has_filled() throws Exception {
+        tables = SyncedTables.on(fixture, Engine.POSTGRESQL, COPIES);
+        tables.put("1", "{}");
+        tables.stepped(tables.follow()).load().close();
+        tables.put("1", "{'n':1}");
+        tables.execute(
+                "UPDATE copies SET n = 1",
+                "UPDATE kv_bookmarks SET revision = " + StoreCalls.revision(fixture.db(), tables.prefix()));
+        tables.put("1", "{}");
+
+        fixture.db().delete(JobKeys.filledKey(tables.follow().name()));
+
+        tables.stepped(tables.follow()).until(() -> assertThat(tables.copies()).containsExactly("1|null|null|0"));
     }
 
     @Test

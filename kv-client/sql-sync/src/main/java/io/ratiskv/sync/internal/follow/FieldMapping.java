@@ -141,17 +141,28 @@ public record FieldMapping(
     }
 
     /** Returns the columns that have a field in a value, whether or not it fits; none if that is not an object. */
-    public List<Column> filledBy(Bytes json) {
+    public Set<Column> filledBy(Bytes json) {
+        return fieldsOf(json).keySet();
+    }
+
+    /** Like {@link #read}, but does not check the value. */
+    public Map<Column, Object> fieldsOf(Bytes json) {
         Map<String, Object> fields;
         try {
             fields = Json.parseObject(json);
         } catch (IllegalArgumentException e) {
             // Reading the value reports this, with its key.
-            return List.of();
+            return Map.of();
         }
-        Set<String> names =
-                match(rules.settings(), fields.keySet(), table).fieldOfColumn().keySet();
-        return columns.stream().filter(column -> names.contains(column.name())).toList();
+        Map<String, String> names =
+                match(rules.settings(), fields.keySet(), table).fieldOfColumn();
+        Map<Column, Object> values = new LinkedHashMap<>();
+        for (Column column : columns) {
+            Optional.ofNullable(names.get(column.name()))
+                    .map(fields::get)
+                    .ifPresent(field -> values.put(column, field));
+        }
+        return values;
     }
 
     /** A string that no capture describes as text may be a decimal, for which JSON has no other exact form. */
@@ -188,6 +199,15 @@ public record FieldMapping(
                         + " setting ignore");
             } else if (required.contains(column)) {
                 unfilled.add(column.name());
+            }
+        }
+        for (Column column : table.columns()) {
+            if (column.kind() == Kind.UNSUPPORTED
+                    && !column.generated()
+                    && rules.settings().columns().isEmpty()
+                    && names.fieldOfColumn().containsKey(column.name())) {
+                throw new IllegalArgumentException("column " + column.name() + " has the unsupported type "
+                        + column.type() + "; list its field in the job's setting ignore");
             }
         }
         Set<String> used = new HashSet<>(assigned.values());
@@ -230,7 +250,12 @@ public record FieldMapping(
         for (Column column : table.columns()) {
             boolean isWritten = columns.contains(column);
             if (isWritten && !isDescribed && isEncodingUnknown(column)) {
-                checks.add(unknownEncoding(column));
+                // A column that is not listed may be the application's; only a value with its field shows otherwise.
+                if (rules.settings().columns().isEmpty()) {
+                    checks.note("unless only the application writes it, " + unknownEncoding(column));
+                } else {
+                    checks.add(unknownEncoding(column));
+                }
             }
             boolean isFilled = key.contains(column) || (isWritten && (!isDescribed || sources.containsKey(column)));
             // The first value of MySQL's ENUM is its implicit default.

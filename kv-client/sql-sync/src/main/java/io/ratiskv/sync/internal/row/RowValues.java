@@ -22,7 +22,7 @@ public record RowValues(Dialect dialect, List<Column> columns) {
     /**
      * Selects the listed columns of a table, or all if none is listed.
      *
-     * @param isTarget whether the columns are written, which excludes generated ones
+     * @param isTarget whether the columns are written, which excludes generated ones, and unlisted ones of an unsupported type
      * @param problems receives the reasons why a column cannot be used
      */
     public static RowValues select(
@@ -30,7 +30,7 @@ public record RowValues(Dialect dialect, List<Column> columns) {
         Set<Column> columns = new LinkedHashSet<>();
         if (listed.isEmpty()) {
             table.columns().stream()
-                    .filter(column -> !(isTarget && column.generated()))
+                    .filter(column -> !(isTarget && (column.generated() || column.kind() == Kind.UNSUPPORTED)))
                     .forEach(columns::add);
         }
         for (String name : listed) {

@@ -109,6 +109,9 @@ public sealed interface Dialect permits PostgresDialect, MysqlDialect {
     /** Returns the constraints that can reject the upserts of a follower, which skips intermediate states. */
     List<String> orderDependentConstraints(Session session, TableName table) throws SQLException;
 
+    /** Returns the {@link #text} of a column's default; empty if that is computed, and possibly if there is no row. */
+    Optional<String> constantDefault(Session session, TableName table, Column column) throws SQLException;
+
     /** Returns why a follower cannot overwrite these columns of existing rows, each reason with its remedy. */
     List<String> overwriteDefects(Session session, TableName table, List<Column> columns) throws SQLException;
 

@@ -290,6 +290,22 @@ final class MysqlDialect implements Dialect {
         return List.copyOf(constraints);
     }
 
+    /** MySQL marks a computed default in {@code extra}. MariaDB writes it with parentheses, and quotes a text. */
+    @Override
+    public Optional<String> constantDefault(Session session, TableName table, Column column) throws SQLException {
+        String isConstant = "SELECT 1 FROM information_schema.columns" + OF_TABLE
+                + " AND column_name = ? AND extra NOT LIKE '%DEFAULT_GENERATED%' AND extra NOT LIKE '%auto_increment%'"
+                + (this == MARIADB ? " AND (column_default LIKE '''%''' OR column_default NOT LIKE '%(%')" : "");
+        if (!session.any(isConstant, table.schema(), table.name(), column.name())) {
+            return Optional.empty();
+        }
+        String name = quote(column.name());
+        return session.first(
+                "SELECT " + text("t", column) + " FROM (SELECT DEFAULT(" + name + ") AS " + name + " FROM "
+                        + quote(table) + " LIMIT 1) t WHERE t." + name + " IS NOT NULL",
+                row -> row.getString(1));
+    }
+
     @Override
     public List<String> overwriteDefects(Session session, TableName table, List<Column> columns) {
         return List.of();

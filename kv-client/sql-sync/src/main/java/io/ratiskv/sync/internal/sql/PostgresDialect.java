@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The SQL of PostgreSQL 14 and newer. */
 final class PostgresDialect implements Dialect {
+    /** A literal as the catalog writes it, with its casts. */
+    private static final Pattern CONSTANT =
+            Pattern.compile("(?:[\\d.]+|true|false|ARRAY\\[]|(?:'[^']*')+)(?:::(?:[\\w .\"\\[\\]]|\\([\\d,]+\\))+)*");
+
     static final PostgresDialect INSTANCE = new PostgresDialect();
 
     /** The size of the header that {@code atttypmod} includes. */
@@ -301,6 +305,26 @@ final class PostgresDialect implements Dialect {
                         + " AND to_regclass(?) IN (conrelid, confrelid) ORDER BY 1",
                 quote(table),
                 quote(table));
+    }
+
+    @Override
+    public Optional<String> constantDefault(Session session, TableName table, Column column) throws SQLException {
+        Optional<String> constant = session.first(
+                        "SELECT COALESCE(pg_get_expr(d.adbin, d.adrelid), t.typdefault, 'NULL') FROM pg_attribute a"
+                                + " JOIN pg_type t ON t.oid = a.atttypid"
+                                + " LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum"
+                                + " WHERE a.attrelid = to_regclass(?) AND a.attname = ?",
+                        row -> row.getString(1),
+                        quote(table),
+                        column.name())
+                .filter(expression -> CONSTANT.matcher(expression).matches());
+        // The expression and the type come from the catalog, which quotes them.
+        return constant.isEmpty()
+                ? constant
+                : session.first(
+                        "SELECT " + text("t", column) + " FROM (SELECT CAST(" + constant.get() + " AS " + column.type()
+                                + ") AS " + quote(column.name()) + ") t",
+                        row -> row.getString(1));
     }
 
     @Override

@@ -317,7 +317,7 @@ public final class PrefixFollower implements VerifiableWorker {
             return false;
         }
         AtomicBoolean isValid = new AtomicBoolean();
-        target.apply(database, batch.changes(), session -> {
+        boolean isApplied = target.apply(database, batch.changes(), session -> {
             Bookmark.State state = current.bookmark().lock(session);
             isValid.set(state.revision() >= batch.applied()
                     && state.definition().equals(target.definition())
@@ -335,6 +335,9 @@ public final class PrefixFollower implements VerifiableWorker {
                     && current.bookmark().move(session, state.revision(), batch.received());
         });
         if (isValid.get()) {
+            if (!isApplied) {
+                target.learn(database, batch.changes());
+            }
             continuity.written(target, batch.changes(), batch.applied(), batch.received());
         }
         batch.advance();

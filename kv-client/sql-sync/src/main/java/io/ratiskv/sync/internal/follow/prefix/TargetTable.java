@@ -166,21 +166,35 @@ public record TargetTable(
         }
     }
 
+    /** Returns whether a value has a field for the column, and the row holds that field. */
+    boolean isCopyOf(KeyedTable.Row row, Column column, Bytes value) {
+        Object field = mapping.fieldsOf(value).get(column);
+        return field != null && holds(row, column, field);
+    }
+
+    /** Returns whether a row does not hold some field of a value. */
+    boolean isOutdated(KeyedTable.Row row, Bytes value) {
+        return !row.isOversized()
+                && mapping.fieldsOf(value).entrySet().stream()
+                        .anyMatch(field -> !holds(row, field.getKey(), field.getValue()));
+    }
+
+    private static boolean holds(KeyedTable.Row row, Column column, Object field) {
+        String stored = row.columns().get(column);
+        return field == Json.Null.NULL
+                ? stored == null
+                : stored != null && ValueComparison.holds(column.kind(), stored, field);
+    }
+
     private Stream<Column> differing(KeyedTable.Row row, Map<Column, Object> fields) {
         return mapping.columns().stream().filter(column -> {
             Object field = fields.get(column);
-            String stored = row.columns().get(column);
-            if (field == null) {
-                return hasValue(row, column) && resets(column);
-            }
-            return field == Json.Null.NULL
-                    ? stored != null
-                    : stored == null || !ValueComparison.holds(column.kind(), stored, field);
+            return field == null ? hasValue(row, column) && resets(column) : !holds(row, column, field);
         });
     }
 
     /** Returns whether a column has a value that is known to be neither its default nor a part of the key. */
-    boolean hasValue(KeyedTable.Row row, Column column) {
+    private boolean hasValue(KeyedTable.Row row, Column column) {
         return row.columns().containsKey(column)
                 && !column.hasDefault()
                 && !mapping.key().contains(column);
@@ -203,11 +217,11 @@ public record TargetTable(
     /**
      * Applies the changes in one transaction, if the guard returns true in it. An empty value deletes the row.
      *
-     * @throws JobBlockedException if a value does not fit; nothing was changed
+     * @throws JobBlockedException if a value does not fit, or would overwrite data of the application; nothing was changed
      */
     boolean apply(Database database, Map<Bytes, Optional<Bytes>> changes, Database.Work<Boolean> guard)
             throws SQLException {
-        filled.include(this, changes.values());
+        filled.propose(database, this, changes.values());
         try {
             return database.transaction(session -> {
                 if (!guard.run(session)) {
@@ -226,10 +240,23 @@ public record TargetTable(
                         throw Dialect.isDataError(e) ? new Rejection(part, e) : e;
                     }
                 }
+                filled.confirm();
                 return true;
             });
         } catch (Rejection rejection) {
             throw explain(database, rejection);
+        } finally {
+            filled.withdraw();
+        }
+    }
+
+    /** Records the columns of changes that another process has applied, which release 0.8 does not do. */
+    void learn(Database database, Map<Bytes, Optional<Bytes>> changes) throws SQLException {
+        try {
+            filled.propose(database, this, changes.values());
+            filled.confirm();
+        } finally {
+            filled.withdraw();
         }
     }
 
