@@ -281,6 +281,22 @@ final class FollowerFieldsIT {
     }
 
     @Test
+    void a_message_whose_money_or_array_would_be_rounded_becomes_a_dead_letter() throws Exception {
+        create(Engine.POSTGRESQL, "CREATE TABLE copies (id INT, m MONEY, n NUMERIC(5, 2)[], r REAL[], d FLOAT8[])");
+        Follow follow = ledger();
+        send(
+                "{'id':1,'m':1200.5,'n':'{{1.250,NULL},{1e1,NaN}}','r':'{0.1}','d':'{0.10000000000000001}'}",
+                "{'id':2,'m':'$1,200.50','n':'{}'}",
+                "{'id':3,'m':1.255}",
+                "{'id':4,'n':'{1,1.255}'}",
+                "{'id':5,'r':'{0.1234567890123}'}",
+                "{'id':6,'d':'{0.12345678901234567890123}'}");
+
+        assertThat(consume(tables.stepped(follow))).hasSize(4).allMatch(reason -> reason.contains("would round"));
+        assertThat(tables.database().count("copies")).isEqualTo(2);
+    }
+
+    @Test
     void text_becomes_a_number_only_if_its_notation_is_kept() throws Exception {
         create(
                 Engine.POSTGRESQL,

@@ -33,6 +33,9 @@ record MessageTargetTable(TableName name, RowValues values, FieldMapping mapping
 
     private static final Pattern FIXED_POINT = Pattern.compile("(?:float|double)\\(\\d+,(\\d+)\\).*");
 
+    /** PostgreSQL's types that are copied as text, and that round the numbers in it. */
+    private static final Pattern NUMBERS = Pattern.compile("money|(?:money|numeric\\(.*\\)|real|double precision)\\[]");
+
     /** @throws JobBlockedException with all reasons why the table cannot follow a queue */
     static MessageTargetTable read(Session session, FieldMapping.Rules rules) throws SQLException {
         TableInfo info = rules.settings().table().describe(session);
@@ -119,6 +122,9 @@ record MessageTargetTable(TableName name, RowValues values, FieldMapping mapping
                     .get(0);
             return !ValueComparison.holds(kind, stored, text);
         }
+        if (kind == Kind.OTHER && NUMBERS.matcher(column.type()).matches()) {
+            return isAnyRounded(session, column, text);
+        }
         if (kind != Kind.FLOAT && kind != Kind.DOUBLE) {
             return false;
         }
@@ -126,5 +132,32 @@ record MessageTargetTable(TableName name, RowValues values, FieldMapping mapping
         return !ValueComparison.holds(kind, kind.canonical(text), text)
                 || (fixed.matches()
                         && new BigDecimal(text).stripTrailingZeros().scale() > Integer.parseInt(fixed.group(1)));
+    }
+
+    private static boolean isAnyRounded(Session session, Column column, String text) throws SQLException {
+        String type = column.type();
+        String arrays = type.endsWith("[]")
+                ? "CAST(? AS " + type + "), CAST(? AS text[])"
+                : "ARRAY[CAST(? AS " + type + ")], ARRAY[CAST(? AS text)]";
+        Session.Value value = new Session.Value(column, text);
+        return session.list(
+                        "SELECT CAST(s AS text), g FROM unnest(" + arrays + ") AS t (s, g) WHERE g IS NOT NULL",
+                        row -> holds(type, row.getString(1), row.getString(2).strip()),
+                        value,
+                        value)
+                .contains(false);
+    }
+
+    private static boolean holds(String type, String stored, String given) {
+        if (type.startsWith("money")) {
+            // The symbols and separators depend on the server's locale.
+            return significantDigits(stored).equals(significantDigits(given));
+        }
+        Kind kind = type.startsWith("numeric") ? Kind.DECIMAL : type.startsWith("real") ? Kind.FLOAT : Kind.DOUBLE;
+        return ValueComparison.holds(kind, stored, given);
+    }
+
+    private static String significantDigits(String amount) {
+        return amount.replaceAll("\\D", "").replaceAll("^0+|(?<!0)0++$", "");
     }
 }
