@@ -24,8 +24,8 @@ final class RemoteCalls {
     static final int BRANCHES_MAX = 20;
 
     /** Continues a message about a missing vote. */
-    static final String MAY_HAVE_COMMITTED = ": the call has failed, or the called service does not take part. In that"
-            + " case it may have committed its work on its own, and a retry would repeat it; a Spring service needs"
+    static final String MAY_HAVE_COMMITTED = ": the call has failed, or the called service does not take part. In the"
+            + " latter case it may have committed its work on its own, and a retry would repeat it; a Spring service needs"
             + " ratis-kv.transactions.join=true";
 
     private static final String VERSION = "1";
