@@ -116,11 +116,6 @@ final class SyncDdlCommand extends SessionCommand {
         SyncFile definitions = SelectedJobs.read(session, file);
         List<FileJob> all = definitions.jobs();
         List<FileJob> selected = select(all);
-        if (tables && style == null) {
-            session.console()
-                    .note("the tables have wide types and no constraint but their key; --style exact prints the"
-                            + " source's types and constraints");
-        }
         Map<DatabasePool, Script> scripts = new LinkedHashMap<>();
         selected.forEach(job ->
                 scripts.computeIfAbsent(job.database(), Script::new).failedJobs.add(job.name()));
