@@ -162,10 +162,10 @@ class ReleaseIT {
 
     /** A dependency that is shaded into a library could raise its requirement unnoticed. */
     @Test
-    void the_libraries_that_services_link_have_only_classes_for_java_17() throws IOException {
+    void the_libraries_that_services_link_have_only_classes_for_java_25() throws IOException {
         List<String> libraries = Stream.of(
                         root.resolve("maven/io/ratiskv").toFile().list())
-                .filter(library -> !List.of("ratis-kv-bom", "kv-junit").contains(library))
+                .filter(library -> !library.equals("ratis-kv-bom"))
                 .toList();
         assertThat(libraries).contains("kv-client");
         for (String library : libraries) {
@@ -175,7 +175,7 @@ class ReleaseIT {
                         byte[] bytes = jar.getInputStream(entry).readAllBytes();
                         assertThat(ClassFile.of().parse(bytes).majorVersion())
                                 .as("%s in %s", entry, library)
-                                .isLessThanOrEqualTo(ClassFile.JAVA_17_VERSION);
+                                .isLessThanOrEqualTo(ClassFile.JAVA_25_VERSION);
                     }
                 }
             }

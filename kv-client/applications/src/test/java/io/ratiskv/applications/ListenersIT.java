@@ -8,6 +8,8 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ratiskv.client.AccessControl;
+import io.ratiskv.client.Grant;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.PermissionDeniedException;
@@ -27,6 +29,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -143,8 +146,14 @@ class ListenersIT extends SharedCluster {
             }
             return method.invoke(db.queues(), arguments);
         });
+        AccessControl grants = proxy(
+                AccessControl.class,
+                (self, method, arguments) -> method.getName().equals("isGranted")
+                        ? Optional.of(((Grant) arguments[0]).verb() == Grant.Verb.RECEIVE)
+                        : method.invoke(db.accessControl(), arguments));
         KvClient client = proxy(KvClient.class, (self, method, arguments) -> switch (method.getName()) {
             case "queues" -> receiveOnly;
+            case "accessControl" -> grants;
             case "close" -> null;
             default -> method.invoke(db, arguments);
         });

@@ -92,7 +92,7 @@ final class RandomRestoresIT {
             target.execute("CREATE TABLE ledger (id INT)");
             queue = target.name();
             fixture.db().queues().declare(QueueSpec.of(queue));
-            outbox = OutboxTable.of(queue + "-orders", shop.database().pool());
+            outbox = OutboxTable.of(queue + "_orders", shop.database().pool());
             capture = shop.capture().triggers(false);
             follow = Follow.of(queue, target.pool()).queue(queue).toTable("ledger");
             restart();
