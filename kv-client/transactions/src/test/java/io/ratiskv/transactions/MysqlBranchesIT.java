@@ -137,8 +137,9 @@ final class MysqlBranchesIT extends DatabaseFixture {
     void a_driver_that_replays_transactions_is_refused() {
         String url = ((DriverManagerDataSource) root).getUrl().replaceFirst("^jdbc:\\w+:", "jdbc:mariadb:sequential:");
 
-        assertThatThrownBy(() ->
-                        jta(tx).database("replayed", new DriverManagerDataSource(url + "&transactionReplay=true")))
+        assertThatThrownBy(() -> jta(tx).database(
+                                "replayed",
+                                new DriverManagerDataSource(url + "&sslMode=disable&transactionReplay=true")))
                 .isInstanceOf(NotPreparableException.class)
                 .hasMessageContaining("remove the option transactionReplay");
     }
