@@ -148,8 +148,18 @@ public final class LeadershipTransfer {
         if (transferTo(successor, millis) || !division.getInfo().isLeader()) {
             return true;
         }
+        LogPosition last;
+        try {
+            last = log.lastEntry();
+        } catch (IllegalStateException closed) {
+            if (division.getInfo().isAlive()) {
+                throw closed;
+            }
+            // A division that was closed meanwhile still reports its last role.
+            return true;
+        }
         // Ratis refuses immediately during a membership change, and until this leader has applied an entry of its term.
-        return System.nanoTime() - deadline < 0 && startsElection(successor, log.lastEntry());
+        return System.nanoTime() - deadline < 0 && startsElection(successor, last);
     }
 
     /**
