@@ -37,6 +37,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase;
 import org.apache.ratis.server.impl.RatisMessages;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorageImpl;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 import org.apache.ratis.thirdparty.io.grpc.Server;
@@ -343,13 +344,12 @@ class ElectionFenceIT {
     /** Ratis has no seam for this file. */
     @SuppressWarnings("unchecked") // The field is an AtomicReference.
     private void replaceTermFile(RaftStorageMetadataFile file) throws ReflectiveOperationException {
-        Object holder = group.division().getRaftStorage();
-        for (String name : List.of("metaFile", "ref")) {
-            Field field = holder.getClass().getDeclaredField(name);
-            field.setAccessible(true);
-            holder = field.get(holder);
-        }
-        ((AtomicReference<Object>) holder).set(file);
+        Field metaFile = RaftStorageImpl.class.getDeclaredField("metaFile");
+        metaFile.setAccessible(true);
+        Object holder = metaFile.get(group.division().getRaftStorage());
+        Field ref = holder.getClass().getDeclaredField("ref");
+        ref.setAccessible(true);
+        ((AtomicReference<Object>) ref.get(holder)).set(file);
     }
 
     private final class Voter extends RaftServerProtocolServiceImplBase {
