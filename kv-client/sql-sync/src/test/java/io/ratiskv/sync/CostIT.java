@@ -214,7 +214,9 @@ final class CostIT {
         execute(ITEMS);
         assertBacklogCost("outbox", outbox(), "kv_outbox", this::messages);
         Cost counting = report("outbox, restart", meter.measure(BACKLOG, () -> stepUntilIdle(outbox())));
-        assertThat(counting.rows()).as("a new relay reads each kept row about once").isLessThan(1.5);
+        assertThat(counting.rows())
+                .as("a new relay reads each kept row about once")
+                .isLessThan(1.5);
         fixture.db().queues().deleteWithMessages(shop.name());
     }
 
