@@ -17,5 +17,11 @@ public final class Protocol {
     /** Largest frame that any build accepts, in either direction; a member may set its own limit lower. */
     public static final int FRAME_BYTES_MAX = 16 * 1024 * 1024;
 
+    /** The levels of a transaction, including the outermost one. */
+    public static final int TXN_DEPTH_MAX = 16;
+
+    /** The length of each list of an optimistic commit that a member accepts from a client. */
+    public static final int COMMIT_OPERATIONS_MAX = 4_096;
+
     private Protocol() {}
 }

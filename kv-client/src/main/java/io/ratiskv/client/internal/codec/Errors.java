@@ -163,7 +163,10 @@ public final class Errors {
         return switch (error.getCode()) {
             case TOO_LARGE ->
                 new TooLargeException(
-                        error.getField(), error.getLimit(), error.getActual(), message + exceededPart(error));
+                        error.getField(),
+                        error.getLimit(),
+                        error.getActual(),
+                        message + exceededPart(error.getField()));
             case RESULT_TOO_LARGE -> new TooLargeException("result", error.getLimit(), error.getActual(), message);
             case WRONG_CLUSTER -> new WrongClusterException(message);
             case UNSUPPORTED_VERSION, UNSUPPORTED_COMMAND -> new ProtocolMismatchException(message);
@@ -223,8 +226,8 @@ public final class Errors {
     }
 
     /** The caller of {@code transact} has not built the request, and so needs to be told what was counted. */
-    private static String exceededPart(Error error) {
-        return switch (error.getField()) {
+    public static String exceededPart(String field) {
+        return switch (field) {
             case "commit.reads" ->
                 " (the keys and ranges that a transaction reads); nothing was applied."
                         + " Read a range instead of its keys, or use peek";

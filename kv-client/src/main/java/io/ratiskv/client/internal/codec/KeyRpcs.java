@@ -37,8 +37,9 @@ public final class KeyRpcs {
         var write = Rpc.write(
                 request -> request.setTxn(Requests.txn(txn)).setReservationId(reservationId(txn)), TxnResult.class);
         // Like a lease, a delivery must not expire because the application is busy.
-        boolean renews =
-                txn.success().stream().allMatch(Settlement.class::isInstance) && Renewals.include(Requests.txn(txn));
+        boolean renews = txn.success().stream().allMatch(Settlement.class::isInstance)
+                && txn.failure().stream().noneMatch(Txn.class::isInstance)
+                && Renewals.include(Requests.txn(txn));
         return renews ? write.unlimited() : write;
     }
 

@@ -16,6 +16,7 @@ import io.ratiskv.client.Op;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.Settlement;
+import io.ratiskv.client.TooLargeException;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.WaiterSelector;
 import io.ratiskv.client.internal.cluster.CallOptions;
@@ -26,6 +27,7 @@ import io.ratiskv.protocol.CommitRequest;
 import io.ratiskv.protocol.DeleteRangeRequest;
 import io.ratiskv.protocol.MembershipRequest;
 import io.ratiskv.protocol.Operation;
+import io.ratiskv.protocol.Protocol;
 import io.ratiskv.protocol.PutRequest;
 import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.Request;
@@ -43,6 +45,9 @@ import java.util.stream.Stream;
  * limits.
  */
 public final class Requests {
+    /** A comparison or an operation has a tag and a length, and so has its content. */
+    private static final int PART_BYTES_MIN = 4;
+
     private Requests() {}
 
     static PutRequest put(Put put) {
@@ -144,6 +149,48 @@ public final class Requests {
     }
 
     static TxnRequest txn(Txn txn) {
+        requireSendable(txn, 1, 0);
+        return level(txn);
+    }
+
+    /**
+     * Refuses what no member could parse, before it is converted. A transaction can contain the same object many times,
+     * so its request can be far larger than it is itself.
+     *
+     * @param bytesBefore a lower bound of the request's size without this transaction
+     * @return that bound with it
+     */
+    private static long requireSendable(Txn txn, int depth, long bytesBefore) {
+        if (depth > Protocol.TXN_DEPTH_MAX) {
+            // The field is a list of operations, as in the members' refusal.
+            throw new TooLargeException(
+                    "txn.success",
+                    Protocol.TXN_DEPTH_MAX,
+                    0,
+                    "txn: nested deeper than " + Protocol.TXN_DEPTH_MAX + " levels; nothing was sent");
+        }
+        long parts = (long) txn.compares().size()
+                + txn.success().size()
+                + txn.failure().size();
+        long bytes = bytesBefore + parts * PART_BYTES_MIN;
+        if (bytes > Protocol.FRAME_BYTES_MAX) {
+            throw new TooLargeException(
+                    "request",
+                    Protocol.FRAME_BYTES_MAX,
+                    0,
+                    "request: the transaction's operations need more than " + Protocol.FRAME_BYTES_MAX
+                            + " bytes; nothing was sent");
+        }
+        for (Op op : txn.success()) {
+            bytes = op instanceof Txn nested ? requireSendable(nested, depth + 1, bytes) : bytes;
+        }
+        for (Op op : txn.failure()) {
+            bytes = op instanceof Txn nested ? requireSendable(nested, depth + 1, bytes) : bytes;
+        }
+        return bytes;
+    }
+
+    private static TxnRequest level(Txn txn) {
         TxnRequest.Builder request = TxnRequest.newBuilder().setEtcdCompares(txn.etcdCompares());
         txn.compares().forEach(compare -> request.addCompare(compare(compare)));
         txn.success().forEach(op -> request.addSuccess(operation(op)));
@@ -217,7 +264,7 @@ public final class Requests {
             case Range range -> operation.setRange(plainRange(range));
             case Message message -> operation.setSend(QueueMessages.send(message));
             case Settlement settlement -> operation.setSettle(QueueMessages.settle(settlement));
-            case Txn txn -> operation.setTxn(txn(txn));
+            case Txn txn -> operation.setTxn(level(txn));
         }
         return operation.build();
     }

@@ -17,8 +17,10 @@ import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.internal.cluster.BlockingCalls;
 import io.ratiskv.client.internal.cluster.Commit;
 import io.ratiskv.client.internal.local.BodyResult;
+import io.ratiskv.client.internal.local.DeletedKeys;
 import io.ratiskv.client.internal.support.Locks;
 import io.ratiskv.client.internal.support.TransactionThread;
+import io.ratiskv.protocol.Protocol;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -41,9 +43,6 @@ public final class BufferedTransaction extends AbstractTransaction implements Bo
     public interface Store {
         List<RangeResult> read(List<Range> wanted, List<Range> optional);
     }
-
-    /** The members' limit on the reads of a commit, and on its writes. */
-    private static final int OPERATIONS_MAX = 4_096;
 
     private static final String ENDED = "the transaction has ended";
 
@@ -168,7 +167,7 @@ public final class BufferedTransaction extends AbstractTransaction implements Bo
      */
     public Optional<Commit> commit() {
         List<Op> shallHappen = writes();
-        if (shallHappen.size() > OPERATIONS_MAX) {
+        if (shallHappen.size() > Protocol.COMMIT_OPERATIONS_MAX) {
             // Instead of the gaps between the written keys, delete the whole ranges first.
             shallHappen.removeIf(
                     write -> write instanceof Delete delete && !delete.range().isSingleKey());
@@ -181,15 +180,15 @@ public final class BufferedTransaction extends AbstractTransaction implements Bo
 
     /** Beyond the limit, omits the keys that a range already covers. */
     private List<KeyRange> readsToValidate() {
-        if (reads.size() <= OPERATIONS_MAX) {
+        if (reads.size() <= Protocol.COMMIT_OPERATIONS_MAX) {
             return List.copyOf(reads);
         }
-        List<KeyRange> ranges = reads.stream()
+        DeletedKeys covered = new DeletedKeys();
+        reads.stream()
                 .filter(read -> !read.isSingleKey())
-                .limit(OPERATIONS_MAX)
-                .toList();
+                .forEach(range -> covered.remainderOf(range).forEach(covered::add));
         return reads.stream()
-                .filter(read -> !read.isSingleKey() || ranges.stream().noneMatch(range -> range.contains(read.start())))
+                .filter(read -> !read.isSingleKey() || !covered.contains(read.start()))
                 .toList();
     }
 

@@ -1,5 +1,7 @@
 package io.ratiskv.client.internal.local;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.KeyRange;
 import java.util.ArrayList;
@@ -11,18 +13,25 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** The ranges that a transaction has deleted. Not thread-safe. */
+/** A set of ranges, such as those that a transaction has deleted. Not thread-safe. */
 public final class DeletedKeys {
     /** Disjoint, by their first key. None is a single key. */
     private final NavigableMap<Bytes, KeyRange> ranges = new TreeMap<>();
 
+    /** The same keys, with adjacent ranges joined, so that a lookup passes only the ranges that divide its result. */
+    private final NavigableMap<Bytes, KeyRange> joined = new TreeMap<>();
+
     /** @param keys one of the parts that {@link #remainderOf} has returned */
     public void add(KeyRange keys) {
         ranges.put(keys.start(), keys);
+        Map.Entry<Bytes, KeyRange> below = joined.lowerEntry(keys.start());
+        Bytes start = below != null && below.getValue().end().equals(keys.start()) ? below.getKey() : keys.start();
+        KeyRange above = keys.isOpenEnded() ? null : joined.remove(keys.end());
+        joined.put(start, new KeyRange(start, above == null ? keys.end() : above.end()));
     }
 
     public boolean contains(Bytes key) {
-        Map.Entry<Bytes, KeyRange> nearest = ranges.floorEntry(key);
+        Map.Entry<Bytes, KeyRange> nearest = joined.floorEntry(key);
         return nearest != null && nearest.getValue().contains(key);
     }
 
@@ -31,7 +40,8 @@ public final class DeletedKeys {
         if (keys.isSingleKey()) {
             return contains(keys.start()) ? List.of() : List.of(keys);
         }
-        return without(keys, ranges.values());
+        Bytes first = requireNonNullElse(joined.floorKey(keys.start()), keys.start());
+        return without(keys, joined.tailMap(first, true).values());
     }
 
     /** Returns the deleted ranges without the keys that were written later, since a txn changes a key only once. */
@@ -53,8 +63,11 @@ public final class DeletedKeys {
         KeyRange rest = keys;
         for (KeyRange gap : gaps) {
             if (!gap.contains(rest.start())) {
-                if (!rest.contains(gap.start())) {
+                if (gap.start().compareTo(rest.start()) < 0) {
                     continue;
+                }
+                if (!rest.contains(gap.start())) {
+                    break;
                 }
                 parts.add(rest.below(gap.start()));
             }

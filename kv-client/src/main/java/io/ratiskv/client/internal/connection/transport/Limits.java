@@ -3,6 +3,8 @@ package io.ratiskv.client.internal.connection.transport;
 import com.google.protobuf.ByteString;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.TooLargeException;
+import io.ratiskv.client.internal.codec.Errors;
+import io.ratiskv.protocol.CommitRequest;
 import io.ratiskv.protocol.Compare;
 import io.ratiskv.protocol.Operation;
 import io.ratiskv.protocol.Protocol;
@@ -46,14 +48,23 @@ record Limits(int frameBytesMax, int keyBytesMax, int txnOperationsMax, int inFl
                 key("delete_range.key", request.getDeleteRange().getKey());
             case TXN -> txn("txn", request.getTxn());
             case WATCH -> key("watch.key", request.getWatch().getKey());
-            // The welcome does not include the limit on a commit's operations, so the member checks it.
-            case COMMIT -> keys("commit.writes", request.getCommit().getWritesList());
+            case COMMIT -> commit(request.getCommit());
             default -> null;
         };
     }
 
+    private @Nullable KvException commit(CommitRequest commit) {
+        KvException broken = keys("commit.writes", commit.getWritesList());
+        if (broken == null) {
+            broken = count("commit.reads", commit.getReadsCount(), Protocol.COMMIT_OPERATIONS_MAX);
+        }
+        return broken != null
+                ? broken
+                : count("commit.writes", commit.getWritesCount(), Protocol.COMMIT_OPERATIONS_MAX);
+    }
+
     private @Nullable KvException txn(String field, TxnRequest txn) {
-        KvException broken = count(field + ".compare", txn.getCompareCount());
+        KvException broken = count(field + ".compare", txn.getCompareCount(), txnOperationsMax);
         for (int i = 0; broken == null && i < txn.getCompareCount(); i++) {
             Compare compare = txn.getCompare(i);
             broken = key(field + ".compare[" + i + "].key", compare.getKey());
@@ -65,7 +76,7 @@ record Limits(int frameBytesMax, int keyBytesMax, int txnOperationsMax, int inFl
     }
 
     private @Nullable KvException operations(String field, List<Operation> operations) {
-        KvException broken = count(field, operations.size());
+        KvException broken = count(field, operations.size(), txnOperationsMax);
         return broken != null ? broken : keys(field, operations);
     }
 
@@ -88,15 +99,15 @@ record Limits(int frameBytesMax, int keyBytesMax, int txnOperationsMax, int inFl
         return broken;
     }
 
-    private @Nullable KvException count(String field, int operations) {
-        if (txnOperationsMax == 0 || operations <= txnOperationsMax) {
+    private static @Nullable KvException count(String field, int operations, int max) {
+        if (max == 0 || operations <= max) {
             return null;
         }
         return new TooLargeException(
                 field,
-                txnOperationsMax,
+                max,
                 operations,
-                field + ": " + operations + " operations, the member's limit is " + txnOperationsMax);
+                field + ": " + operations + " operations, the member's limit is " + max + Errors.exceededPart(field));
     }
 
     private @Nullable KvException key(String field, ByteString key) {
