@@ -14,6 +14,9 @@ import java.util.stream.Collectors;
  * Findings state only what was observed, since a member that timed out may be running and may be the leader.
  */
 final class ClusterFindings {
+    /** The first log format that limits the work of a log entry. */
+    private static final int WORK_BUDGET_FORMAT = 9;
+
     static final double CLOCK_SKEW_SECONDS = 1;
 
     private static final String RECOVERY =
@@ -168,19 +171,32 @@ final class ClusterFindings {
     private void logFormat() {
         int used = 0;
         int supported = Integer.MAX_VALUE;
+        int newest = 0;
         for (String voter : voters) {
             used = Math.max(used, reported(voter, "ratiskv_raft_used_log_format"));
-            supported = Math.min(supported, reported(voter, "ratiskv_raft_supported_log_format"));
+            int read = reported(voter, "ratiskv_raft_supported_log_format");
+            supported = Math.min(supported, read);
+            newest = Math.max(newest, read);
         }
+        String risk = used < WORK_BUDGET_FORMAT && newest >= WORK_BUDGET_FORMAT
+                ? "; until format " + WORK_BUDGET_FORMAT
+                        + " is active, one large request can exhaust the memory of all members"
+                : "";
         if (used > 0 && used < supported) {
             found(
                     Severity.WARNING,
                     "",
-                    "the cluster uses log format " + used + ", and every member reads format " + supported,
+                    "the cluster uses log format " + used + ", and every member reads format " + supported + risk,
                     "when the upgrade is final, set raft.log-format=" + supported
                             + " on every member and restart one at a"
                             + " time; the previous version cannot be started afterwards, and its kvctl cannot verify"
                             + " backups or run a standby");
+        } else if (used > 0 && !risk.isEmpty()) {
+            found(
+                    Severity.WARNING,
+                    "",
+                    "the cluster uses log format " + used + risk,
+                    "upgrade and start every member, and then run 'kvctl doctor' again for the next step");
         }
     }
 

@@ -395,9 +395,22 @@ class DoctorTest {
                 .satisfies(finding -> {
                     assertThat(finding.severity()).isEqualTo(Severity.WARNING);
                     assertThat(finding.what())
-                            .isEqualTo("the cluster uses log format 8, and every member reads format 9");
+                            .startsWith("the cluster uses log format 8, and every member reads format 9")
+                            .endsWith("one large request can exhaust the memory of all members");
                     assertThat(finding.advice()).contains("raft.log-format=9", "cannot be started afterwards");
                 });
+    }
+
+    @Test
+    void the_risk_of_large_requests_is_reported_from_the_first_upgraded_member_until_format_9_is_active() {
+        assertThat(Doctor.diagnose(List.of(formats("n1", 8, 9), formats("n2", 8, 8), formats("n3", 8, 8))))
+                .singleElement()
+                .satisfies(finding -> {
+                    assertThat(finding.what()).contains("until format 9 is active");
+                    assertThat(finding.advice()).startsWith("upgrade").doesNotContain("raft.log-format");
+                });
+        assertThat(Doctor.diagnose(List.of(formats("n1", 9, 9), formats("n2", 9, 9), formats("n3", 9, 9))))
+                .isEmpty();
     }
 
     @Test
