@@ -10,6 +10,7 @@ import io.ratiskv.cli.session.ClientFactory;
 import io.ratiskv.cli.session.Console;
 import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.cli.session.GlobalOptions;
+import io.ratiskv.cli.session.ProcessExit;
 import io.ratiskv.cli.session.Session;
 import io.ratiskv.cli.session.UsageException;
 import io.ratiskv.cli.text.TextInput;
@@ -79,6 +80,11 @@ public final class Kvctl implements Callable<Integer> {
     /** Runs one command and exits with its exit code. */
     public static void main(String[] arguments) {
         Console console = Console.ofProcess();
+        ProcessExit.onCrash((thread, failure) -> report(
+                console,
+                ProblemReport.ofCrash(failure),
+                failure,
+                List.of(arguments).contains("--verbose")));
         int exitCode;
         try {
             String[] typed = TypedArguments.of(arguments, Path.of("/proc/self/cmdline"));
@@ -89,7 +95,7 @@ public final class Kvctl implements Callable<Integer> {
         }
         console.out().flush();
         console.err().flush();
-        System.exit(exitCode);
+        ProcessExit.with(exitCode);
     }
 
     /** Prints the help, because no command was given. */
@@ -145,6 +151,8 @@ public final class Kvctl implements Callable<Integer> {
         groupCommands(line.getCommandSpec().usageMessage());
         prepare(line, session);
         line.setExecutionExceptionHandler((failure, command, parsed) -> failed(session, failure));
+        // For the exceptions that neither handler receives, and those of the handlers.
+        line.setExitCodeExceptionMapper(unhandled -> ExitCode.FAULT);
         line.setParameterExceptionHandler((wrong, given) -> misused(console, wrong));
         return line;
     }
@@ -208,14 +216,19 @@ public final class Kvctl implements Callable<Integer> {
         boolean file = failure instanceof TextInput.UndecodableException;
         ProblemReport report =
                 ProblemReport.of(file ? new UsageException(String.valueOf(failure.getMessage())) : failure);
-        session.console().note("kvctl: " + report.message());
-        if (!report.next().isEmpty()) {
-            session.console().note("  -> " + report.next());
-        }
-        if (session.verbose()) {
-            failure.printStackTrace(session.console().err());
-        }
+        report(session.console(), report, failure, session.verbose());
         return report.exitCode();
+    }
+
+    private static void report(Console console, ProblemReport report, Throwable failure, boolean verbose) {
+        console.note("kvctl: " + report.message());
+        if (!report.next().isEmpty()) {
+            console.note("  -> " + report.next());
+        }
+        if (verbose) {
+            failure.printStackTrace(console.err());
+            console.err().flush();
+        }
     }
 
     private static int misused(Console console, ParameterException wrong) {

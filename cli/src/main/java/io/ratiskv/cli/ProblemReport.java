@@ -90,6 +90,16 @@ record ProblemReport(int exitCode, String message, String next) {
         if (failure instanceof IOException || failure instanceof UncheckedIOException) {
             return new ProblemReport(ExitCode.LOCAL, text(failure), "");
         }
+        return ofCrash(failure);
+    }
+
+    static ProblemReport ofCrash(Throwable failure) {
+        if (failure instanceof OutOfMemoryError) {
+            return new ProblemReport(
+                    ExitCode.FAULT,
+                    "out of memory (" + failure.getMessage() + "); the command may be partly done",
+                    "give the JVM more heap, for example with KVCTL_JAVA_OPTS=-Xmx2g");
+        }
         return new ProblemReport(
                 ExitCode.FAULT,
                 "kvctl failed: " + failure,

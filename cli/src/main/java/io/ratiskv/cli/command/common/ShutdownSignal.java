@@ -1,7 +1,9 @@
 package io.ratiskv.cli.command.common;
 
 import io.ratiskv.cli.session.ExitCode;
+import io.ratiskv.cli.session.ProcessExit;
 import java.time.Duration;
+import java.util.OptionalInt;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -18,7 +20,7 @@ public final class ShutdownSignal implements AutoCloseable {
     private final CountDownLatch done = new CountDownLatch(1);
     private final Thread hook;
     private volatile boolean asked;
-    private volatile int exitCode = ExitCode.NO;
+    private volatile OptionalInt exitCode = OptionalInt.empty();
 
     /** The shutdown methods of {@link Runtime}, which tests replace. */
     interface Ending {
@@ -30,6 +32,9 @@ public final class ShutdownSignal implements AutoCloseable {
          * @throws IllegalStateException if the process is already shutting down
          */
         void unhook(Thread hook);
+
+        /** Waits until the failure of the command has been reported, and returns its exit code. */
+        int awaitFailure(Duration timeout) throws InterruptedException;
 
         void halt(int exitCode);
     }
@@ -46,8 +51,13 @@ public final class ShutdownSignal implements AutoCloseable {
         }
 
         @Override
+        public int awaitFailure(Duration timeout) throws InterruptedException {
+            return ProcessExit.awaitCode(timeout);
+        }
+
+        @Override
         public void halt(int exitCode) {
-            Runtime.getRuntime().halt(exitCode);
+            ProcessExit.halt(exitCode);
         }
     }
 
@@ -82,15 +92,17 @@ public final class ShutdownSignal implements AutoCloseable {
      * resources when the grace period ends. If it is not set by then, the process exits with 1.
      */
     public int endsWith(int code) {
-        exitCode = code;
+        exitCode = OptionalInt.of(code);
         return code;
     }
 
     private void awaitDone() {
         try {
-            done.await(grace.toMillis(), TimeUnit.MILLISECONDS);
+            boolean isClosed = done.await(grace.toMillis(), TimeUnit.MILLISECONDS);
+            // A command that is closed without a result has thrown an exception.
+            int code = isClosed && exitCode.isEmpty() ? ending.awaitFailure(grace) : exitCode.orElse(ExitCode.NO);
             // Only halt() lets a shutdown hook choose the exit code. No other hook matters here.
-            ending.halt(exitCode);
+            ending.halt(code);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -36,6 +36,11 @@ class ShutdownSignalTest {
         }
 
         @Override
+        public int awaitFailure(Duration timeout) {
+            return ExitCode.FAULT;
+        }
+
+        @Override
         public void halt(int exitCode) {
             halted.complete(exitCode);
         }
