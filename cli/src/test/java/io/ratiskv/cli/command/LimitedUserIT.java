@@ -25,10 +25,12 @@ import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Lease;
+import io.ratiskv.client.Op;
 import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.QuotaExceededException;
 import io.ratiskv.client.Range;
+import io.ratiskv.client.Txn;
 import io.ratiskv.client.WaiterSelector;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchHandle;
@@ -73,6 +75,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -179,6 +182,27 @@ final class LimitedUserIT {
         tx list
         saga list
         """.lines().forEach(command -> succeed("shop", command));
+    }
+
+    @Test
+    void a_large_delete_needs_the_permission_to_write_all_of_its_range_and_no_other() {
+        try (KvClient admin = client("admin")) {
+            for (int batch = 0; batch < 101; batch++) {
+                String prefix = "bulk/a/" + batch + "/";
+                admin.txn(Txn.of(IntStream.range(0, 100)
+                        .mapToObj(i -> Put.of(prefix + i, ""))
+                        .toArray(Op[]::new)));
+            }
+        }
+        succeed("admin", "cert issue user sweeper");
+        succeed("admin", "role grant sweeper write bulk/a/ --prefix");
+        succeed("admin", "role grant sweeper read bulk/ --prefix");
+        succeed("admin", "user add sweeper --role sweeper");
+
+        assertThat(as("sweeper", "del bulk/ --prefix").exitCode()).isEqualTo(5);
+
+        succeed("admin", "role revoke sweeper read bulk/ --prefix");
+        assertThat(succeed("sweeper", "del bulk/a/ --prefix")).contains("deleted 10100");
     }
 
     @Test

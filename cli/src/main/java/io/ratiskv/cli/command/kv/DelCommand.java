@@ -17,8 +17,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "del",
-        description = "Deletes a key or a range of keys atomically. Very large ranges are deleted in several"
-                + " steps. Exits with 1 if no key was deleted.",
+        description = "Deletes a key or a range of keys atomically. A range of more than 10,000 keys, or with very"
+                + " large keys or values, is deleted in several steps. Exits with 1 if no key was deleted.",
         footer = {
             "  kvctl del greeting                  one key",
             "  kvctl del country/ --prefix         every key that starts with country/",
@@ -53,7 +53,8 @@ public final class DelCommand extends SessionCommand {
         }
         Delete delete = Delete.of(keys.rangeToDelete(encoding));
         try (KvClient db = session.connect()) {
-            DeleteResult result = new StepwiseDelete(fences.on(db), session.console())
+            DeleteResult result = new StepwiseDelete(
+                            fences.on(db), () -> db.admin().protectedRanges(), session.console())
                     .run(previous ? delete.returningPrevious() : delete);
             show(result);
             return result.deleted() > 0 ? ExitCode.OK : ExitCode.NO;

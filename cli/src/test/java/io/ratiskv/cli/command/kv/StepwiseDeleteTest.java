@@ -9,7 +9,11 @@ import io.ratiskv.cli.session.PartlyDoneException;
 import io.ratiskv.client.Delete;
 import io.ratiskv.client.DeleteResult;
 import io.ratiskv.client.KeyRange;
+import io.ratiskv.client.Op;
+import io.ratiskv.client.ProtectedRange;
+import io.ratiskv.client.Put;
 import io.ratiskv.client.TooLargeException;
+import io.ratiskv.client.Txn;
 import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.memory.MemoryKv;
 import java.io.ByteArrayOutputStream;
@@ -17,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -35,7 +40,9 @@ final class StepwiseDeleteTest {
 
     @Test
     void a_range_within_the_limit_is_deleted_without_a_notice() {
-        assertThat(new StepwiseDelete(db, console).run(Delete.prefix("job/")).deleted())
+        assertThat(new StepwiseDelete(db, List::of, console)
+                        .run(Delete.prefix("job/"))
+                        .deleted())
                 .isEqualTo(100);
         assertThat(notes.toString(StandardCharsets.UTF_8)).isEmpty();
     }
@@ -43,11 +50,42 @@ final class StepwiseDeleteTest {
     @Test
     void a_range_over_the_limit_is_deleted_in_steps_with_a_notice() {
         db.store().deletesAtMost(7);
-        assertThat(new StepwiseDelete(db, console).run(Delete.prefix("job/")).deleted())
+        assertThat(new StepwiseDelete(db, List::of, console)
+                        .run(Delete.prefix("job/"))
+                        .deleted())
                 .isEqualTo(100);
         assertThat(db.get("job/0")).isEmpty();
         assertThat(db.get("other")).isPresent();
         assertThat(notes.toString(StandardCharsets.UTF_8)).contains("in steps");
+    }
+
+    @Test
+    void a_range_that_would_delay_other_writes_is_deleted_in_steps_whose_revisions_are_named() {
+        long before = fillBeyondOneStep();
+
+        DeleteResult result = new StepwiseDelete(db, List::of, console).run(Delete.prefix("many/"));
+
+        assertThat(result.deleted()).isEqualTo(StepwiseDelete.STEP + 1);
+        assertThat(result.revision()).isEqualTo(before + 2);
+        assertThat(notes.toString(StandardCharsets.UTF_8))
+                .contains("--revisions " + (before + 1) + ".." + (before + 2));
+    }
+
+    @Test
+    void a_range_with_a_protected_part_is_not_split_while_the_members_accept_it() {
+        long before = fillBeyondOneStep();
+        List<ProtectedRange> protectedRanges = List.of(new ProtectedRange(KeyRange.prefix("many/9"), 0));
+
+        DeleteResult result = new StepwiseDelete(db, () -> protectedRanges, console).run(Delete.prefix("many/"));
+
+        assertThat(result.revision()).isEqualTo(before + 1);
+    }
+
+    private long fillBeyondOneStep() {
+        Op[] puts = IntStream.rangeClosed(0, StepwiseDelete.STEP)
+                .mapToObj(i -> Put.of("many/" + i, "x"))
+                .toArray(Op[]::new);
+        return db.txn(Txn.of(puts)).revision();
     }
 
     @Test
@@ -71,7 +109,7 @@ final class StepwiseDeleteTest {
         for (int i = 0; i < many; i++) {
             large.put("b/" + i, "x");
         }
-        assertThat(new StepwiseDelete(large, console)
+        assertThat(new StepwiseDelete(large, List::of, console)
                         .run(Delete.of(KeyRange.all()))
                         .deleted())
                 .isEqualTo(dense + many);
@@ -95,7 +133,7 @@ final class StepwiseDeleteTest {
             failing.put("job/" + i, "x");
         }
         failing.store().deletesAtMost(7);
-        assertThatThrownBy(() -> new StepwiseDelete(failing, console).run(Delete.prefix("job/")))
+        assertThatThrownBy(() -> new StepwiseDelete(failing, List::of, console).run(Delete.prefix("job/")))
                 .isInstanceOf(PartlyDoneException.class)
                 .hasMessageMatching("[1-9][0-9]* keys were deleted before this failed: no leader");
     }
@@ -104,7 +142,8 @@ final class StepwiseDeleteTest {
     void a_delete_that_returns_previous_values_is_not_split_into_steps() {
         db.store().deletesAtMost(7);
         Delete delete = Delete.prefix("job/").returningPrevious();
-        assertThatThrownBy(() -> new StepwiseDelete(db, console).run(delete)).isInstanceOf(TooLargeException.class);
+        assertThatThrownBy(() -> new StepwiseDelete(db, List::of, console).run(delete))
+                .isInstanceOf(TooLargeException.class);
         assertThat(db.get("job/0")).isPresent();
     }
 }
