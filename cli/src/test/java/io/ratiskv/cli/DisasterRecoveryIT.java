@@ -26,6 +26,8 @@ import io.ratiskv.client.Range;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.link.LinkRoute;
 import io.ratiskv.server.ServerParts;
+import io.ratiskv.server.apply.ReplicatedState;
+import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.consensus.ReplicatedLog;
 import io.ratiskv.server.raft.RaftParts;
 import io.ratiskv.server.raft.RatisMember;
@@ -57,6 +59,7 @@ final class DisasterRecoveryIT {
     private static final String RESTORE = "archive.md#restore-to-a-point-in-time";
     private static final String PROMOTE = "archive.md#promote";
     private static final String SURVIVOR = Runbook.PAGE + "#one-member-survives";
+    private static final String FATAL_ENTRY = Runbook.PAGE + "#an-entry-stops-every-member";
     private static final String DATA = "/var/lib/ratis-kv";
 
     @TempDir
@@ -287,6 +290,47 @@ final class DisasterRecoveryIT {
     }
 
     @Test
+    @Row(
+            when = "Every member exits at the same log entry, also after a restart",
+            then = "no acknowledged write, unless a member had applied that entry")
+    void a_salvage_ends_before_an_entry_that_cannot_be_applied() throws Exception {
+        Cluster shop = site.cluster("shop", 1);
+        shop.member("n1").parts(failingAfterItHasWritten("orders/3"));
+        fill(shop.start());
+        site.run("snapshot take n1").expect(0);
+        shop.db().put("orders/4", "acknowledged");
+        CompletableFuture<?> fatal = shop.db().async().put("orders/3", "never acknowledged");
+        await().until(() -> shop.faults.containsKey("n1"));
+        shop.stop();
+        assertThat(fatal).failsWithin(TIMEOUT);
+        long entry = Long.parseLong(find("Could not apply (?:log )?entry ([0-9]+)", shop.faults.get("n1")));
+
+        site.follow(FATAL_ENTRY, "--to-index", DATA, "shop/n1", "31966", entry - 1)
+                .expect(0);
+        restoreBackup("last.backup");
+
+        assertHasEverything(site.successor(), "4=acknowledged");
+    }
+
+    @Test
+    void a_salvage_that_runs_out_of_memory_names_the_entry_and_succeeds_with_more_heap() throws Exception {
+        Cluster shop = shop(1);
+        for (int i = 0; i < 48; i++) {
+            shop.db().put("large/" + i, "x".repeat(1 << 20));
+        }
+        shop.db().deleteRange(KeyRange.prefix("large/"));
+
+        String refusal = site.follow(FATAL_ENTRY, "--heap", DATA, "shop/n1", "8g", "48m")
+                .expect(6)
+                .err();
+
+        long entry = Long.parseLong(find("ran out of memory .* --heap.* applying entry ([0-9]+)", refusal));
+        assertThat(refusal).contains("--to-index " + (entry - 1));
+        assertThat(directory).isDirectoryNotContaining("glob:**/last.backup*");
+        site.follow(FATAL_ENTRY, "--heap", DATA, "shop/n1").expect(0);
+    }
+
+    @Test
     @Row(when = "Most or all members have new addresses, and still have their disks", then = "none")
     @Row(
             when = "A majority is lost for good, and one disk remains",
@@ -457,6 +501,28 @@ final class DisasterRecoveryIT {
 
     private static boolean isJoint(RatisMember member) {
         return !member.leadership().voters().previous().isEmpty();
+    }
+
+    /** The store then holds writes of the failed entry, as it does after the first steps of a large one. */
+    private static ServerParts failingAfterItHasWritten(String key) {
+        return new ServerParts() {
+            @Override
+            public RaftParts raft() {
+                return new RaftParts() {
+                    @Override
+                    public List<byte[]> apply(ReplicatedState state, long term, long index, CommandBatch batch) {
+                        List<byte[]> responses = state.apply(term, index, batch);
+                        if (batch.getCommandsList().stream()
+                                .anyMatch(command ->
+                                        command.getPut().getKey().toStringUtf8().equals(key))) {
+                            state.flush();
+                            throw new ArithmeticException("integer overflow");
+                        }
+                        return responses;
+                    }
+                };
+            }
+        };
     }
 
     private static ServerParts beforeEachSync(Runnable task) {

@@ -1,13 +1,17 @@
 package io.ratiskv.cli.local;
 
+import io.ratiskv.protocol.platform.FileTrees;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RestoreTool {
     private static final String MAIN_CLASS = "io.ratiskv.server.restore.RestoreMain";
+
+    /** What the JVM prints for {@code -XX:+ExitOnOutOfMemoryError}. */
+    private static final String OUT_OF_MEMORY = "Terminating due to java.lang.OutOfMemoryError";
 
     private final ServerJvm server;
     private final Steps steps;
@@ -145,10 +152,13 @@ public final class RestoreTool {
     /**
      * Makes a backup file from a member's data directory.
      *
+     * @param lastIndex the entry with which the backup ends; empty for the end of the log
      * @return why the backup lacks entries that the member had; empty if it lacks none
      */
-    public String salvage(Path directory, Path file) throws IOException, InterruptedException {
-        return run(List.of("salvage", directory.toString(), file.toString())).get(1);
+    public String salvage(Path directory, Path file, OptionalLong lastIndex) throws IOException, InterruptedException {
+        List<String> words = new ArrayList<>(List.of("salvage", directory.toString(), file.toString()));
+        lastIndex.ifPresent(index -> words.add(Long.toString(index)));
+        return run(words).get(1);
     }
 
     /** Replaces the members' addresses in a stopped member's data directory, and returns the result. */
@@ -169,28 +179,54 @@ public final class RestoreTool {
         try (BufferedReader out =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
             List<String> last = List.of();
+            OptionalLong applying = OptionalLong.empty();
+            Optional<Path> work = Optional.empty();
+            boolean isOutOfMemory = false;
             for (@Nullable String line = out.readLine(); line != null; line = out.readLine()) {
                 last = List.of(line.split("\t", -1));
-                if (last.get(0).equals("progress")) {
-                    steps.at(last.get(1), Long.parseLong(last.get(2)), Long.parseLong(last.get(3)));
+                switch (last.get(0)) {
+                    case "progress" -> {
+                        applying = OptionalLong.empty();
+                        steps.at(last.get(1), Long.parseLong(last.get(2)), Long.parseLong(last.get(3)));
+                    }
+                    case "applying" -> applying = OptionalLong.of(Long.parseLong(last.get(1)));
+                    case "work" -> work = Optional.of(Path.of(last.get(1)));
+                    default -> isOutOfMemory |= line.startsWith(OUT_OF_MEMORY);
                 }
             }
             int code = process.waitFor();
-            return result(last, code);
+            // A JVM that runs out of memory exits without cleaning up.
+            if (work.filter(Files::exists).isPresent()) {
+                FileTrees.delete(work.get());
+            }
+            return switch (last.isEmpty() ? "" : last.get(0)) {
+                case "done" -> last;
+                case "refused" -> throw new RestoreException(last.get(1), last.get(2));
+                case "failed" -> throw new IOException(last.get(1) + wayAround(applying));
+                default ->
+                    throw new IOException(withoutResult(code, isOutOfMemory, !last.isEmpty()) + wayAround(applying));
+            };
         } finally {
             process.destroy();
         }
     }
 
-    private static List<String> result(List<String> last, int code) throws IOException {
-        String word = last.isEmpty() ? "" : last.get(0);
-        return switch (word) {
-            case "done" -> last;
-            case "refused" -> throw new RestoreException(last.get(1), last.get(2));
-            case "failed" -> throw new IOException(last.get(1));
-            default ->
-                throw new IOException("the server's restore program exited with code " + code
-                        + " and no result; check that the server's jars are installed ('kvctl up' needs them too)");
-        };
+    private String withoutResult(int code, boolean isOutOfMemory, boolean hasStarted) {
+        if (isOutOfMemory) {
+            return "the server's restore program ran out of memory with a heap of " + server.heap()
+                    + "; repeat the command with a larger --heap, or with -Xmx in KVCTL_SERVER_JAVA_OPTS";
+        }
+        return "the server's restore program exited with code " + code + " and no result; "
+                + (hasStarted
+                        ? "it may have been killed, for example because this machine has too little memory"
+                        : "check that the server's jars are installed ('kvctl up' needs them too)");
+    }
+
+    private static String wayAround(OptionalLong applying) {
+        return applying.isEmpty()
+                ? ""
+                : ". It was applying entry " + applying.getAsLong()
+                        + ", and has made no backup. If that entry cannot be" + " applied, --to-index "
+                        + (applying.getAsLong() - 1) + " omits it and all later ones";
     }
 }

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +32,7 @@ import java.util.concurrent.TimeUnit;
  * The process that works on backups and data directories for {@code kvctl}, which presents the results to the user. It
  * prints lines of tab-separated fields on standard output: {@code progress WHAT BYTES TOTAL}, {@code done FIELDS…},
  * {@code refused REASON SENTENCE}, {@code failed SENTENCE}. The commands that read a {@link ReplicaFeed} from standard
- * input also print its answers.
+ * input also print its answers, and {@code salvage} prints {@code work DIRECTORY} and {@code applying INDEX}.
  *
  * <pre>
  * verify FILE WORK-DIRECTORY
@@ -42,7 +43,7 @@ import java.util.concurrent.TimeUnit;
  * standby DIRECTORY
  * temporary PARENT-DIRECTORY
  * position DIRECTORY
- * salvage DIRECTORY FILE
+ * salvage DIRECTORY FILE [LAST-INDEX]
  * relocate DIRECTORY PEERS
  * </pre>
  */
@@ -113,8 +114,10 @@ public final class RestoreMain {
                 print("done");
             } else if (args.length == 2 && args[0].equals("position")) {
                 position(Path.of(args[1]));
-            } else if (args.length == 3 && args[0].equals("salvage")) {
-                salvage(Path.of(args[1]), Path.of(args[2]));
+            } else if ((args.length == 3 || args.length == 4) && args[0].equals("salvage")) {
+                OptionalLong lastIndex =
+                        args.length == 3 ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(args[3]));
+                salvage(Path.of(args[1]), Path.of(args[2]), lastIndex);
             } else if (args.length == 3 && args[0].equals("relocate")) {
                 relocate(Path.of(args[1]), args[2]);
             } else {
@@ -212,9 +215,24 @@ public final class RestoreMain {
         }
     }
 
-    private void salvage(Path directory, Path file) throws IOException, RestoreRefused {
+    private void salvage(Path directory, Path file, OptionalLong lastIndex) throws IOException, RestoreRefused {
+        Salvage.Trail trail = new Salvage.Trail() {
+            @Override
+            public void workingIn(Path work) {
+                print("work", work.toString());
+            }
+
+            @Override
+            public void applying(long index) {
+                print("applying", Long.toString(index));
+            }
+        };
         try (SurvivorDisk disk = SurvivorDisk.open(directory)) {
-            print("done", new Salvage(disk, LIMITS, this::progress).into(file).damage());
+            print(
+                    "done",
+                    new Salvage(disk, lastIndex, LIMITS, this::progress, trail)
+                            .into(file)
+                            .damage());
         } catch (NoSuchFileException e) {
             throw new IOException(
                     e.getFile()

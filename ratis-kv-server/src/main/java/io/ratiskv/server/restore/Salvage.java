@@ -30,6 +30,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -42,6 +43,8 @@ import java.util.zip.CheckedInputStream;
  * <p>That includes the entries that the member did not know to be committed. The leader may have acknowledged them, for
  * which this member's copy was enough.
  *
+ * <p>If the backup must end with a given entry, no copy is used that holds anything of a later one.
+ *
  * <p>Thread: one.
  */
 final class Salvage {
@@ -50,6 +53,8 @@ final class Salvage {
     private final SurvivorDisk disk;
     private final StateLimits limits;
     private final RestoreProgress steps;
+    private final Trail trail;
+    private final OptionalLong lastIndex;
     /** Why the copies that were tried could not be used. */
     private final List<String> problems = new ArrayList<>();
     /** The last entry that is known to be committed, from the member's record and from every copy that was opened. */
@@ -57,6 +62,13 @@ final class Salvage {
 
     /** @param damage why the backup lacks entries that the member had; empty if it lacks none */
     record Saved(StateCopy state, String damage) {}
+
+    /** Receives what the caller needs to know if this process exits without a result. */
+    interface Trail {
+        void workingIn(Path directory);
+
+        void applying(long index);
+    }
 
     /** Puts a copy of the state in a directory that does not exist, and returns whether it could. */
     private interface Source {
@@ -66,7 +78,10 @@ final class Salvage {
     /** @param minIndex the source is passed over if it ends before this entry */
     private record Base(Source source, long minIndex) {}
 
-    Salvage(SurvivorDisk disk, StateLimits limits, RestoreProgress steps) {
+    /** @param lastIndex the entry with which the backup ends; empty for the end of the log */
+    Salvage(SurvivorDisk disk, OptionalLong lastIndex, StateLimits limits, RestoreProgress steps, Trail trail) {
+        this.lastIndex = lastIndex;
+        this.trail = trail;
         this.disk = disk;
         this.limits = limits;
         this.steps = steps;
@@ -91,6 +106,7 @@ final class Salvage {
         Position end = disk.end();
         Path work = Files.createTempDirectory(parent, file.getFileName() + ".work");
         try {
+            trail.workingIn(work);
             Path store = work.resolve("store");
             Path copy = work.resolve("copy");
             for (Base base : bases()) {
@@ -164,17 +180,25 @@ final class Salvage {
                 if (state.applied().index() < base.minIndex()) {
                     return Optional.empty();
                 }
+                long begun = state.storedPosition().lastBegun();
+                if (isLeftOut(begun)) {
+                    problems.add("a copy of the state already holds writes of entry " + begun);
+                    return Optional.empty();
+                }
                 damage = applyLog(state);
                 if (state.applied().index() < 0) {
                     damage.ifPresent(problems::add);
                     return Optional.empty();
                 }
+                steps.at("checking the state", 0, 1);
                 made = state.checkpoint(copy);
             }
-            steps.at("checking the state", 0, 1);
             RestoredStateInit.inspect(store, limits);
             Position reached =
                     new Position(made.position().term(), made.position().index());
+            if (lastIndex.equals(OptionalLong.of(reached.index()))) {
+                return Optional.of(new Saved(made, ""));
+            }
             boolean lacksCommitted = reached.index() < committedIndex;
             if (lacksCommitted) {
                 problems.add("it lacks the committed entries " + (reached.index() + 1) + " to " + committedIndex
@@ -182,11 +206,12 @@ final class Salvage {
             }
             if (end.equals(Position.NONE)) {
                 problems.add("the log is missing, and the store may lack its last entries");
-            } else if (damage.isEmpty() && !lacksCommitted && reached.compareTo(end) >= 0) {
+            } else if (lastIndex.isEmpty() && damage.isEmpty() && !lacksCommitted && reached.compareTo(end) >= 0) {
                 return Optional.of(new Saved(made, ""));
             }
             damage.ifPresent(problems::add);
-            return Optional.of(new Saved(made, explanation("the log does not lead to entry " + end.index())));
+            return Optional.of(
+                    new Saved(made, explanation("the log does not lead to entry " + lastIndex.orElse(end.index()))));
         } catch (StoreException e) {
             if (e.kind() == StoreException.Kind.FORMAT || e.kind() == StoreException.Kind.NO_SPACE) {
                 throw new IOException(e.getMessage(), e);
@@ -196,9 +221,17 @@ final class Salvage {
         }
     }
 
+    private boolean isLeftOut(long index) {
+        return index > lastIndex.orElse(Long.MAX_VALUE);
+    }
+
     private Optional<String> applyLog(ReplicatedState state) throws IOException {
         steps.at("applying the log", 0, 1);
         return disk.read(new Position(state.applied().term(), state.applied().index()), (position, commands) -> {
+            if (isLeftOut(position.index())) {
+                return;
+            }
+            trail.applying(position.index());
             if (commands == null) {
                 state.applyNothing(position.term(), position.index());
             } else {

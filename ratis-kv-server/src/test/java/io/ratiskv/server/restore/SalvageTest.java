@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.ratiskv.protocol.PutRequest;
 import io.ratiskv.server.apply.ReplicatedState;
+import io.ratiskv.server.apply.RevisionLimitException;
 import io.ratiskv.server.apply.StateLimits;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandBatch;
@@ -19,9 +20,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,6 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** A member whose snapshot ends at entry 9, its store at 14, and its log at 29. Entry N writes key N. */
 class SalvageTest {
     private static final StateLimits LIMITS = StateLimits.defaults();
+
+    private final List<Long> applied = new ArrayList<>();
 
     @TempDir
     Path directory;
@@ -68,9 +74,24 @@ class SalvageTest {
     }
 
     private Salvage.Saved salvage() throws IOException, RestoreRefused {
+        return salvage(OptionalLong.empty());
+    }
+
+    private Salvage.Saved salvage(OptionalLong lastIndex) throws IOException, RestoreRefused {
+        Salvage.Trail trail = new Salvage.Trail() {
+            @Override
+            public void workingIn(Path work) {
+                assertThat(work).isEmptyDirectory();
+            }
+
+            @Override
+            public void applying(long index) {
+                applied.add(index);
+            }
+        };
         try (SurvivorDisk survivor = SurvivorDisk.open(root)) {
             Path file = directory.resolve("last.backup");
-            Salvage.Saved saved = new Salvage(survivor, LIMITS, (what, done, total) -> {}).into(file);
+            Salvage.Saved saved = new Salvage(survivor, lastIndex, LIMITS, (what, done, total) -> {}, trail).into(file);
             assertThat(Restore.verify(file, directory.resolve("verify"), LIMITS, (what, done, total) -> {})
                             .getKeys())
                     .isEqualTo(saved.state().keys());
@@ -126,6 +147,45 @@ class SalvageTest {
 
         assertThat(contents()).isEqualTo(before);
         assertThatThrownBy(this::salvage).hasMessageContaining("never overwrites");
+    }
+
+    @Test
+    void a_backup_up_to_an_entry_ignores_later_entries_even_if_they_are_committed_or_damaged() throws Exception {
+        disk.markCommitted(2, 29);
+        flipBit(open, offsetOf(open, "value25"));
+
+        Salvage.Saved saved = salvage(OptionalLong.of(17));
+
+        assertThat(saved.damage()).isEmpty();
+        assertThat(saved.state().keys()).isEqualTo(18);
+        assertThat(applied).containsExactly(15L, 16L, 17L);
+    }
+
+    @Test
+    void a_store_that_holds_a_part_of_the_next_entry_is_passed_over() throws Exception {
+        CommandBatch two =
+                put(15).toBuilder().addCommands(put(16).getCommands(0)).build();
+        try (ReplicatedState state =
+                ReplicatedState.open(disk.store(), new StateLimits(LIMITS.store(), 1 << 20, 1 << 20, 0))) {
+            assertThatThrownBy(() -> state.apply(1, 15, two, state.revision() + 1))
+                    .isInstanceOf(RevisionLimitException.class);
+            assertThat(state.storedPosition().withinNext()).isTrue();
+            state.flush();
+        }
+
+        Salvage.Saved saved = salvage(OptionalLong.of(14));
+
+        assertThat(saved.damage()).isEmpty();
+        assertThat(saved.state().keys()).isEqualTo(15);
+    }
+
+    @Test
+    void an_entry_that_all_copies_have_passed_is_refused_and_one_beyond_the_log_is_reported() throws Exception {
+        assertThatThrownBy(() -> salvage(OptionalLong.of(7)))
+                .isInstanceOf(RestoreRefused.class)
+                .hasMessageContaining("already holds writes of entry 9");
+
+        assertThat(salvage(OptionalLong.of(30)).damage()).contains("does not lead to entry 30");
     }
 
     @Test

@@ -6,7 +6,7 @@ import io.ratiskv.cli.session.UsageException;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** Sizes the process that applies an archive. */
+/** Sizes the process that applies a log. */
 final class HeapOption {
     @Option(
             names = "--heap",

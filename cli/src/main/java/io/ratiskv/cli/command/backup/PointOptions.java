@@ -36,15 +36,20 @@ final class PointOptions {
         return time != null || index != null || revision != null;
     }
 
+    /** Returns the value of {@code --to-index}, if it is valid. */
+    static long checked(long index) {
+        if (index < 0 || index == Long.MAX_VALUE) {
+            throw new UsageException("--to-index: " + index + " is not a log index");
+        }
+        return index;
+    }
+
     RestorePoint point(Console console) {
         if ((time == null ? 0 : 1) + (index == null ? 0 : 1) + (revision == null ? 0 : 1) > 1) {
             throw new UsageException("give only one of " + NAMES);
         }
         if (index != null) {
-            if (index < 0 || index == Long.MAX_VALUE) {
-                throw new UsageException("--to-index: " + index + " is not a log index");
-            }
-            return RestorePoint.atIndex(index);
+            return RestorePoint.atIndex(checked(index));
         }
         if (revision != null) {
             if (revision < 2) {

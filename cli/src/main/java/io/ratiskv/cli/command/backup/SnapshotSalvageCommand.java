@@ -2,27 +2,28 @@ package io.ratiskv.cli.command.backup;
 
 import io.ratiskv.cli.command.common.SessionCommand;
 import io.ratiskv.cli.local.RestoreTool;
-import io.ratiskv.cli.local.ServerJvm;
 import io.ratiskv.cli.output.Format;
 import io.ratiskv.cli.output.Row;
 import io.ratiskv.cli.session.ExitCode;
+import io.ratiskv.cli.session.UsageException;
 import io.ratiskv.client.Backup;
 import io.ratiskv.client.BackupFiles;
 import io.ratiskv.protocol.platform.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "salvage",
         description = {
-            "Makes a backup from the data directory of one member, when a majority of the members is lost for good. The"
-                    + " member may be running or stopped, and its directory is not changed. 'snapshot restore' then creates a"
+            "Makes a backup from the data directory of one member, when a majority of the members is lost for good, or"
+                    + " when no member can apply a log entry. The member may be running or stopped, and its directory is not changed. 'snapshot restore' then creates a"
                     + " new cluster.",
             "Without FILE, only shows where the member's log ends. Of several survivors, choose the one with the highest"
                     + " term, and among those the highest index.",
@@ -31,6 +32,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "  kvctl snapshot salvage --data-dir /var/lib/ratis-kv",
             "  kvctl snapshot salvage last.backup --data-dir /var/lib/ratis-kv",
+            "  kvctl snapshot salvage last.backup --data-dir /var/lib/ratis-kv --heap 8g --to-index 31966",
             "  kvctl snapshot salvage - --data-dir /var/lib/ratis-kv > last.backup"
         })
 final class SnapshotSalvageCommand extends SessionCommand {
@@ -56,10 +58,23 @@ final class SnapshotSalvageCommand extends SessionCommand {
                     + " the store. Default: the system's temporary directory.")
     private Path work = Path.of(System.getProperty("java.io.tmpdir"));
 
+    @Option(
+            names = "--to-index",
+            paramLabel = "INDEX",
+            description =
+                    "End with this log entry, and omit the writes of all later ones. Default: the end of the log.")
+    private @Nullable Long index;
+
+    @Mixin
+    private HeapOption heap = new HeapOption();
+
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (file == null && index != null) {
+            throw new UsageException("--to-index needs FILE, the backup to create");
+        }
         try (TransferProgress progress = new TransferProgress(session.console())) {
-            RestoreTool tool = new RestoreTool(ServerJvm.ofProcess(ServerJvm.HEAP, List.of()), progress::at);
+            RestoreTool tool = heap.tool(progress::at);
             if (file == null) {
                 show(tool.position(session.resolve(dataDirectory)));
                 return ExitCode.OK;
@@ -67,7 +82,7 @@ final class SnapshotSalvageCommand extends SessionCommand {
             if (BackupPipe.isNamed(file, session.console())) {
                 return stream(tool, progress, file);
             }
-            String damage = tool.salvage(session.resolve(dataDirectory), session.resolve(file));
+            String damage = tool.salvage(session.resolve(dataDirectory), session.resolve(file), lastIndex());
             progress.close();
             Backup backup = BackupFiles.inspect(session.resolve(file));
             session.output(Format.SIMPLE)
@@ -78,12 +93,16 @@ final class SnapshotSalvageCommand extends SessionCommand {
         }
     }
 
+    private OptionalLong lastIndex() {
+        return index == null ? OptionalLong.empty() : OptionalLong.of(PointOptions.checked(index));
+    }
+
     private int stream(RestoreTool tool, TransferProgress progress, Path name)
             throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory(session.resolve(work), "kvctl-salvage");
         Path made = directory.resolve("salvaged.backup");
         try {
-            String damage = tool.salvage(session.resolve(dataDirectory), made);
+            String damage = tool.salvage(session.resolve(dataDirectory), made, lastIndex());
             progress.close();
             Backup backup = BackupFiles.inspect(made);
             Files.copy(made, BackupPipe.of(session.console().out()));
@@ -115,9 +134,11 @@ final class SnapshotSalvageCommand extends SessionCommand {
         }
         session.console()
                 .note("the backup ends at term " + backup.term() + ", index " + backup.index()
-                        + ". Writes that member " + backup.memberId()
-                        + " had not received or has lost are missing, even if they were acknowledged, and its last"
-                        + " writes may be ones that never were");
+                        + (index == null
+                                ? ". Writes that member " + backup.memberId() + " had not received or has lost"
+                                : ". The writes of all later entries")
+                        + " are missing, even if they were acknowledged, and its last writes may be ones that never"
+                        + " were");
         return damage.isEmpty() ? ExitCode.OK : ExitCode.NO;
     }
 }
