@@ -2,6 +2,7 @@ package io.ratiskv.cli.bulk;
 
 import io.ratiskv.cli.text.JsonReader;
 import io.ratiskv.cli.text.JsonValue;
+import io.ratiskv.cli.text.TextInput;
 import io.ratiskv.client.Bytes;
 import java.io.IOException;
 import java.io.Reader;
@@ -16,20 +17,13 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.DumperOptions;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
-import org.yaml.snakeyaml.nodes.Tag;
-import org.yaml.snakeyaml.representer.Representer;
-import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
  * Reads application settings (properties, {@code .env}, YAML and nested JSON) as rows. As in Spring, nested names are
  * joined and list elements are numbered: {@code servers[0].url}. Values are taken literally, without expansion. The
- * whole file is read into memory, since such files are small.
+ * whole file is read into memory, so its size is limited.
  */
 final class ConfigRows implements RowSource {
     private final Reader in;
@@ -42,6 +36,7 @@ final class ConfigRows implements RowSource {
     private final List<String> notes = new ArrayList<>();
     private List<Setting> settings = List.of();
     private long count;
+    private long nameChars;
     private Iterator<Setting> next = List.<Setting>of().iterator();
 
     private ConfigRows(Reader in, String prefix, SourceFormat.Details details) {
@@ -53,7 +48,7 @@ final class ConfigRows implements RowSource {
 
     static RowSource properties(Reader in, String prefix, SourceFormat.Details details) throws IOException {
         ConfigRows source = new ConfigRows(in, prefix, details);
-        PropertiesDocuments file = PropertiesDocuments.split(text(in));
+        PropertiesDocuments file = PropertiesDocuments.split(TextInput.readAll(in));
         // Preserves the order and repeated names.
         Properties parser = new Properties() {
             private static final long serialVersionUID = 1;
@@ -84,29 +79,17 @@ final class ConfigRows implements RowSource {
     static RowSource environment(Reader in, String prefix, SourceFormat.Details details) throws IOException {
         ConfigRows source = new ConfigRows(in, prefix, details);
         source.documents.begin();
-        EnvParser.parse(text(in))
+        EnvParser.parse(TextInput.readAll(in))
                 .forEach(setting -> source.documents.add(setting.name(), setting.value(), setting.line()));
         return source.whole();
     }
 
     static RowSource yaml(Reader in, String prefix, SourceFormat.Details details) throws IOException {
         ConfigRows source = new ConfigRows(in, prefix, details);
-        LoaderOptions options = new LoaderOptions();
-        options.setAllowDuplicateKeys(false);
-        options.setCodePointLimit(CsvParser.RECORD_CHARS_MAX);
-        DumperOptions dumper = new DumperOptions();
-        // Resolve no types except null, so that 'no', 010 and dates remain text.
-        Yaml yaml = new Yaml(new SafeConstructor(options), new Representer(dumper), dumper, options, new Resolver() {
-            @Override
-            protected void addImplicitResolvers() {
-                addImplicitResolver(Tag.MERGE, MERGE, "<");
-                addImplicitResolver(Tag.NULL, NULL, "~nN");
-            }
-        });
+        YamlDocuments yaml = YamlDocuments.of(TextInput.readAll(in));
         try {
-            int number = 0;
-            for (Object document : yaml.loadAll(in)) {
-                number++;
+            for (int number = 1; yaml.hasNext(); number++) {
+                Object document = yaml.next();
                 if (document == null || document.equals("")) {
                     document = Map.of();
                 } else if (!(document instanceof Map || document instanceof List)) {
@@ -122,11 +105,7 @@ final class ConfigRows implements RowSource {
                     : malformed.getProblemMark().getLine() + 1L;
             throw new BadRowException(line, String.valueOf(malformed.getProblem()));
         } catch (YAMLException unreadable) {
-            // SnakeYAML wraps the exceptions of the reader.
-            if (unreadable.getCause() instanceof IOException failed) {
-                throw failed;
-            }
-            throw new BadRowException(1, String.valueOf(unreadable.getMessage()));
+            throw new BadRowException(String.valueOf(unreadable.getMessage()));
         }
         return source.whole();
     }
@@ -144,20 +123,13 @@ final class ConfigRows implements RowSource {
         return source.whole();
     }
 
-    private static String text(Reader in) throws IOException {
-        StringBuilder text = new StringBuilder();
-        char[] part = new char[1 << 12];
-        for (int length = in.read(part); length >= 0; length = in.read(part)) {
-            text.append(part, 0, length);
-            if (text.length() > CsvParser.RECORD_CHARS_MAX) {
-                throw new BadRowException(
-                        1, "a settings file may have at most " + CsvParser.RECORD_CHARS_MAX + " characters");
-            }
-        }
-        return text.toString();
-    }
-
     private void tree(String name, @Nullable Object value) throws BadRowException {
+        // The name of a mapping or list is repeated in each of its settings.
+        nameChars += name.length();
+        if (nameChars > TextInput.CHARS_MAX) {
+            throw new BadRowException(
+                    "the full names of the settings have more than " + TextInput.CHARS_MAX + " characters in total");
+        }
         if (value instanceof Map<?, ?> map) {
             for (Map.Entry<?, ?> entry : map.entrySet()) {
                 tree(join(name, String.valueOf(entry.getKey())), entry.getValue());
@@ -178,6 +150,7 @@ final class ConfigRows implements RowSource {
                     : value instanceof JsonValue scalar ? scalar.compact() : value == null ? "" : value.toString();
             add(name, text.equals("null") && value instanceof JsonValue.Word ? "" : text);
         }
+        Setting.checkCount(count);
     }
 
     private void list(String name, List<?> elements) throws BadRowException {

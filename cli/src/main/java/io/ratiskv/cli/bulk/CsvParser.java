@@ -1,5 +1,6 @@
 package io.ratiskv.cli.bulk;
 
+import io.ratiskv.cli.text.TextInput;
 import java.io.IOException;
 import java.io.PushbackReader;
 import java.io.Reader;
@@ -12,8 +13,8 @@ import java.util.List;
  * always has one there.
  */
 final class CsvParser {
-    /** A longer record could not be stored. */
-    static final int RECORD_CHARS_MAX = 16 * 1024 * 1024;
+    /** Bounds the memory for a record, because a short field needs many times the memory of its text. */
+    private static final int FIELDS_MAX = 500_000;
 
     private static final int END = -1;
 
@@ -56,6 +57,9 @@ final class CsvParser {
         in.unread(c);
         int spaces = 0;
         do {
+            if (fields.size() == FIELDS_MAX) {
+                throw new BadRowException(line, "a row has more than " + FIELDS_MAX + " fields");
+            }
             StringBuilder field = new StringBuilder();
             c = in.read();
             if (skipsSpaces && !fields.isEmpty() && c == ' ') {
@@ -106,18 +110,18 @@ final class CsvParser {
                 }
             }
             line += c == '\n' ? 1 : 0;
-            if (recordChars >= RECORD_CHARS_MAX) {
+            if (recordChars >= TextInput.CHARS_MAX) {
                 throw new BadRowException(
                         start,
-                        "a quoted field that starts here is not closed within " + RECORD_CHARS_MAX + " characters");
+                        "a quoted field that starts here is not closed within " + TextInput.CHARS_MAX + " characters");
             }
             append((char) c, field);
         }
     }
 
     private void append(char c, StringBuilder field) throws BadRowException {
-        if (++recordChars > RECORD_CHARS_MAX) {
-            throw new BadRowException(line, "a row is longer than " + RECORD_CHARS_MAX + " characters");
+        if (++recordChars > TextInput.CHARS_MAX) {
+            throw new BadRowException(line, "a row is longer than " + TextInput.CHARS_MAX + " characters");
         }
         field.append(c);
     }

@@ -23,6 +23,7 @@ final class EnvParser {
         EnvParser parser = new EnvParser(text);
         while (parser.at < parser.text.length()) {
             parser.statement();
+            Setting.checkCount(parser.settings.size());
         }
         return parser.settings;
     }

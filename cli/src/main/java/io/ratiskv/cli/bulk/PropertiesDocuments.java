@@ -1,7 +1,9 @@
 package io.ratiskv.cli.bulk;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * The documents of a properties file, as Spring Boot splits it. A line {@code #---} or {@code !---} separates them,
@@ -12,7 +14,10 @@ import java.util.List;
  * @param ignoredLines the numbers of such lines that stand between two settings, but do not separate them
  */
 record PropertiesDocuments(List<String> texts, List<Integer> ignoredLines) {
-    static PropertiesDocuments split(String file) {
+    private static final Pattern INDENT = Pattern.compile("^[ \t\f]+");
+    private static final Pattern SEPARATOR = Pattern.compile("[#!]---[ \t\f]*");
+
+    static PropertiesDocuments split(String file) throws BadRowException {
         List<String> texts = new ArrayList<>();
         List<Integer> ignoredLines = new ArrayList<>();
         StringBuilder text = new StringBuilder();
@@ -22,11 +27,13 @@ record PropertiesDocuments(List<String> texts, List<Integer> ignoredLines) {
         char commentAbove = ' ';
         int separatorLine = 0;
         int number = 0;
-        for (String line : file.lines().toList()) {
+        int settings = 0;
+        for (Iterator<String> lines = file.lines().iterator(); lines.hasNext(); ) {
+            String line = lines.next();
             number++;
-            String content = line.replaceFirst("^[ \t\f]+", "");
+            String content = INDENT.matcher(line).replaceFirst("");
             if (!continues && (content.startsWith("#") || content.startsWith("!"))) {
-                boolean isSeparator = line.matches("[#!]---[ \t\f]*");
+                boolean isSeparator = SEPARATOR.matcher(line).matches();
                 hasSeparator |= isSeparator;
                 separatorLine = isSeparator ? number : separatorLine;
                 separates = isSeparator && content.charAt(0) != commentAbove;
@@ -35,6 +42,8 @@ record PropertiesDocuments(List<String> texts, List<Integer> ignoredLines) {
             }
             commentAbove = ' ';
             if (continues || !content.isEmpty()) {
+                settings += continues ? 0 : 1;
+                Setting.checkCount(settings);
                 if (separates) {
                     texts.add(text.toString());
                     text.setLength(0);

@@ -72,7 +72,7 @@ final class SpringDocuments {
         // Only a condition shows that the file is Spring's.
         UnaryOperator<String> identity = hasConditions() ? this::relaxed : UnaryOperator.identity();
         Set<String> leftOut = new LinkedHashSet<>();
-        List<Setting> settings = new ArrayList<>();
+        List<List<Setting>> applied = new ArrayList<>();
         for (List<Setting> document : documents) {
             List<String> expressions = expressions(document);
             boolean applies = expressions.isEmpty();
@@ -81,8 +81,7 @@ final class SpringDocuments {
             }
             if (applies) {
                 requireEvaluated(document, !expressions.isEmpty());
-                override(settings, document, identity);
-                document.stream().filter(setting -> !isCondition(setting)).forEach(settings::add);
+                applied.add(document);
             } else {
                 leftOut.addAll(expressions);
             }
@@ -91,7 +90,7 @@ final class SpringDocuments {
             notes.add("skipped the settings for these profiles: " + String.join(", ", leftOut)
                     + "; --profile selects others");
         }
-        return settings;
+        return merged(applied, identity);
     }
 
     /** Returns what the user should know about the result of {@link #settings}. */
@@ -213,26 +212,32 @@ final class SpringDocuments {
      * A later document replaces a list as a whole, as in Spring Boot. Another spelling of a setting keeps its key, by
      * which it may be read, but gets the later value.
      */
-    private static void override(List<Setting> earlier, List<Setting> document, UnaryOperator<String> identity) {
+    private List<Setting> merged(List<List<Setting>> applied, UnaryOperator<String> identity) {
+        // The documents are read from the last to the first. These hold what the later ones define.
         Set<String> lists = new HashSet<>();
         Map<String, Setting> singles = new HashMap<>();
-        for (Setting setting : document) {
-            if (setting.isInList()) {
-                lists.add(identity.apply(setting.root()));
-            } else {
-                singles.put(identity.apply(setting.name()), setting);
+        List<Setting> merged = new ArrayList<>();
+        for (List<Setting> document : applied.reversed()) {
+            for (Setting setting : document.reversed()) {
+                String root = identity.apply(setting.root());
+                if (isCondition(setting) || lists.contains(root) || (setting.isInList() && singles.containsKey(root))) {
+                    continue;
+                }
+                Setting later = singles.getOrDefault(identity.apply(setting.name()), setting);
+                merged.add(
+                        later.name().equals(setting.name())
+                                ? setting
+                                : new Setting(setting.name(), later.value(), later.line()));
+            }
+            for (Setting setting : document.reversed()) {
+                if (setting.isInList()) {
+                    lists.add(identity.apply(setting.root()));
+                } else {
+                    singles.putIfAbsent(identity.apply(setting.name()), setting);
+                }
             }
         }
-        earlier.removeIf(setting -> {
-            String root = identity.apply(setting.root());
-            return lists.contains(root) || (setting.isInList() && singles.containsKey(root));
-        });
-        earlier.replaceAll(setting -> {
-            Setting later = singles.getOrDefault(identity.apply(setting.name()), setting);
-            return later.name().equals(setting.name())
-                    ? setting
-                    : new Setting(setting.name(), later.value(), later.line());
-        });
+        return merged.reversed();
     }
 
     /** Spring ignores case, hyphens and underscores, except in brackets. */

@@ -46,6 +46,9 @@ import picocli.CommandLine.Parameters;
             "  get 'two words'"
         })
 final class BatchCommand extends SessionCommand {
+    /** Of a line that has failed. */
+    private static final int SHOWN_CHARS_MAX = 1_000;
+
     private final CommandRunner runner;
 
     @Parameters(
@@ -71,7 +74,7 @@ final class BatchCommand extends SessionCommand {
     public Integer call() throws IOException {
         boolean json = session.output(Format.SIMPLE).format() == Format.JSON;
         int result = ExitCode.OK;
-        try (BufferedReader lines = new BufferedReader(TextInput.open(input(), encoding.charset()));
+        try (BufferedReader lines = TextInput.openLines(input(), encoding.charset());
                 LineCommands commands = new LineCommands(session, runner)) {
             int number = 0;
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -86,6 +89,8 @@ final class BatchCommand extends SessionCommand {
             }
         } catch (TextInput.UndecodableException other) {
             throw FileEncoding.refused(file == null ? "standard input" : file.toString(), other);
+        } catch (TextInput.TooLongException tooLong) {
+            throw new UsageException(tooLong.getMessage() + "; it and the following lines were not run");
         }
         return result;
     }
@@ -105,7 +110,8 @@ final class BatchCommand extends SessionCommand {
         Console console = session.console();
         int code = commands.run(line, console.out(), console.err());
         if (code != ExitCode.OK && code != ExitCode.NO) {
-            console.note("  -> failed at line " + number + ": " + line);
+            console.note("  -> failed at line " + number + ": "
+                    + (line.length() > SHOWN_CHARS_MAX ? line.substring(0, SHOWN_CHARS_MAX) + "…" : line));
         }
         return code;
     }

@@ -236,7 +236,7 @@ final class Configuration {
 
     private static Properties properties(Path path, boolean asked) {
         Properties properties = new Properties();
-        try (Reader in = TextInput.open(Files.newInputStream(path), Optional.empty())) {
+        try (Reader in = TextInput.openLines(Files.newInputStream(path), Optional.empty())) {
             properties.load(in);
         } catch (NoSuchFileException none) {
             if (asked) {

@@ -12,6 +12,9 @@ import java.util.List;
  * {@code #} at the start of a word starts a comment.
  */
 final class TxnLexer {
+    /** Bounds the memory, because a short word needs many times the memory of its text. */
+    private static final int TOKENS_MAX = 1_000_000;
+
     private final String text;
     private final List<Token> tokens = new ArrayList<>();
     private int at;
@@ -25,6 +28,9 @@ final class TxnLexer {
         TxnLexer lexer = new TxnLexer(text);
         while (lexer.at < text.length()) {
             lexer.step();
+            if (lexer.tokens.size() > TOKENS_MAX) {
+                throw new TxnSyntaxException(lexer.line, "more than " + TOKENS_MAX + " words and separators");
+            }
         }
         lexer.add(Token.Kind.END, "", Bytes.EMPTY);
         return lexer.tokens;

@@ -36,7 +36,7 @@ import java.util.List;
  * written in quotes (with the escapes of {@link io.ratiskv.cli.text.Quoting}) or as {@code hex:…} or {@code base64:…}.
  */
 public final class TxnParser {
-    /** Deeper nesting is rejected. Members limit it indirectly, through the number of operations. */
+    /** Bounds the recursion. The client enforces the members' lower limit. */
     private static final int DEPTH_MAX = 32;
 
     private final List<Token> tokens;

@@ -1,7 +1,6 @@
 package io.ratiskv.cli.yaml;
 
 import io.ratiskv.cli.session.UsageException;
-import java.io.StringReader;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,10 +8,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.composer.Composer;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.resolver.Resolver;
 
 /** Parses YAML into nodes, and rejects the characters that word processors and web pages put into copied text. */
 public final class YamlText {
@@ -24,6 +24,9 @@ public final class YamlText {
 
     /** One for each user of a cluster. */
     private static final int ALIASES_MAX = 10_000;
+
+    /** Far more than a range between two of the longest keys, with every byte escaped. */
+    private static final int WORD_CHARS_MAX = 256 * 1024;
 
     private YamlText() {}
 
@@ -44,7 +47,11 @@ public final class YamlText {
         LoaderOptions options = new LoaderOptions();
         options.setMaxAliasesForCollections(ALIASES_MAX);
         try {
-            new Yaml(options).composeAll(new StringReader(spaced)).forEach(documents::add);
+            Composer composer =
+                    new Composer(new BoundedParser(spaced, WORD_CHARS_MAX, options), new Resolver(), options);
+            while (composer.checkNode()) {
+                documents.add(composer.getNode());
+            }
         } catch (MarkedYAMLException e) {
             throw malformed(file, lines, e);
         } catch (YAMLException e) {

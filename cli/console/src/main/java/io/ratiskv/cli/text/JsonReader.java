@@ -24,8 +24,6 @@ import java.util.Optional;
 public final class JsonReader {
     /** Each level of a value costs a stack frame. */
     private static final int DEPTH_MAX = 200;
-    /** Longest string, name or number, in characters. No request could hold a longer one. */
-    private static final int TOKEN_CHARS_MAX = 16 * 1024 * 1024;
     /**
      * Memory limit of one value, counted as its characters plus {@link #PART_COST} per element or field. A value with
      * many small parts needs many times the memory of its text.
@@ -39,9 +37,9 @@ public final class JsonReader {
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
             .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxStringLength(TOKEN_CHARS_MAX)
-                    .maxNameLength(TOKEN_CHARS_MAX)
-                    .maxNumberLength(TOKEN_CHARS_MAX)
+                    .maxStringLength(TextInput.CHARS_MAX)
+                    .maxNameLength(TextInput.CHARS_MAX)
+                    .maxNumberLength(TextInput.CHARS_MAX)
                     .build())
             .build();
 

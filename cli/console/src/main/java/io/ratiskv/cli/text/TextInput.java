@@ -21,6 +21,9 @@ import java.util.Optional;
  * is never replaced. Not thread-safe.
  */
 public final class TextInput extends Reader {
+    /** The longest text that is read as a whole, such as a line or a row. No request could hold a longer one. */
+    public static final int CHARS_MAX = 16 * 1024 * 1024;
+
     private static final int BUFFER_CHARS = 1 << 14;
     private static final char BYTE_ORDER_MARK = '\ufeff';
 
@@ -31,11 +34,15 @@ public final class TextInput extends Reader {
     /** Second half of a character whose first half filled the caller's buffer. */
     private final CharBuffer rest = CharBuffer.allocate(2).limit(0);
 
+    private final long lineCharsMax;
+
     private boolean ended;
     private long line = 1;
+    private long lineChars;
 
-    private TextInput(InputStream in, Optional<Charset> named) throws IOException {
+    private TextInput(InputStream in, Optional<Charset> named, long lineCharsMax) throws IOException {
         this.in = in;
+        this.lineCharsMax = lineCharsMax;
         while (bytes.remaining() < 4 && fill()) {
             // The first four bytes distinguish all marks.
         }
@@ -53,13 +60,31 @@ public final class TextInput extends Reader {
         }
     }
 
+    /** Thrown when a text that is read as a whole exceeds {@link #CHARS_MAX}. */
+    public static final class TooLongException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        TooLongException(String what) {
+            super(what + " is longer than " + CHARS_MAX + " characters");
+        }
+    }
+
     /**
      * Opens the input as text.
      *
      * @param named the encoding, if the user specified it
      */
     public static Reader open(InputStream in, Optional<Charset> named) throws IOException {
-        BufferedReader reader = new BufferedReader(new TextInput(in, named), BUFFER_CHARS);
+        return open(in, named, Long.MAX_VALUE);
+    }
+
+    /** Like {@link #open}, for reading whole lines. A read throws {@link TooLongException} within a long one. */
+    public static BufferedReader openLines(InputStream in, Optional<Charset> named) throws IOException {
+        return open(in, named, CHARS_MAX);
+    }
+
+    private static BufferedReader open(InputStream in, Optional<Charset> named, long lineCharsMax) throws IOException {
+        BufferedReader reader = new BufferedReader(new TextInput(in, named, lineCharsMax), BUFFER_CHARS);
         reader.mark(1);
         if (reader.read() != BYTE_ORDER_MARK) {
             reader.reset();
@@ -70,13 +95,25 @@ public final class TextInput extends Reader {
     /** The whole text of a small file. */
     public static String readAll(InputStream in, Optional<Charset> named) throws IOException {
         try (Reader reader = open(in, named)) {
-            StringBuilder text = new StringBuilder();
-            char[] part = new char[1 << 12];
-            for (int count = reader.read(part); count >= 0; count = reader.read(part)) {
-                text.append(part, 0, count);
-            }
-            return text.toString();
+            return readAll(reader);
         }
+    }
+
+    /**
+     * Returns the rest of the text.
+     *
+     * @throws TooLongException as soon as it exceeds {@link #CHARS_MAX}
+     */
+    public static String readAll(Reader reader) throws IOException {
+        StringBuilder text = new StringBuilder();
+        char[] part = new char[1 << 12];
+        for (int count = reader.read(part); count >= 0; count = reader.read(part)) {
+            if (text.length() + count > CHARS_MAX) {
+                throw new TooLongException("the text");
+            }
+            text.append(part, 0, count);
+        }
+        return text.toString();
     }
 
     private Charset detected() {
@@ -113,6 +150,10 @@ public final class TextInput extends Reader {
             if (count > 0) {
                 for (int i = offset; i < offset + count; i++) {
                     line += target[i] == '\n' ? 1 : 0;
+                    lineChars = target[i] == '\n' || target[i] == '\r' ? 0 : lineChars + 1;
+                    if (lineChars > lineCharsMax) {
+                        throw new TooLongException("line " + line);
+                    }
                 }
                 return count;
             }

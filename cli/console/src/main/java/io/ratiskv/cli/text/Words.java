@@ -9,6 +9,9 @@ import java.util.List;
  * expanded.
  */
 public final class Words {
+    /** Many times the words of a transaction whose lists all have the greatest length that a member can allow. */
+    private static final int WORDS_MAX = 50_000;
+
     private final String line;
     private final List<String> words = new ArrayList<>();
     private int at;
@@ -20,11 +23,14 @@ public final class Words {
     /**
      * Splits the line.
      *
-     * @throws MalformedTextException if a quote is not closed
+     * @throws MalformedTextException if a quote is not closed, or if there are too many words
      */
     public static List<String> of(String line) {
         Words cut = new Words(line);
         while (cut.skipSpace()) {
+            if (cut.words.size() == WORDS_MAX) {
+                throw new MalformedTextException("the line has more than " + WORDS_MAX + " words");
+            }
             cut.words.add(cut.word());
         }
         return cut.words;

@@ -131,7 +131,7 @@ public final class LoadCommand extends SessionCommand {
                 }
             } catch (TextInput.UndecodableException other) {
                 throw FileEncoding.refused(name, other);
-            } catch (BadRowException | JsonReader.MalformedJsonException bad) {
+            } catch (BadRowException | JsonReader.MalformedJsonException | TextInput.TooLongException bad) {
                 throw new UsageException(name + ", " + bad.getMessage()
                         + (isPartlyWritten ? "; rows before it may have been written" : "; nothing was written"));
             }

@@ -127,6 +127,8 @@ public final class TxnCommand extends SessionCommand {
             throw new UsageException("there is no file " + none.getFile());
         } catch (TextInput.UndecodableException other) {
             throw FileEncoding.refused(file == null ? "standard input" : file.toString(), other);
+        } catch (TextInput.TooLongException tooLong) {
+            throw new UsageException(tooLong.getMessage() + ", which no member accepts; the transaction was not run");
         }
     }
 }
