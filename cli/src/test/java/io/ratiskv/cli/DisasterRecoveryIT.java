@@ -301,6 +301,7 @@ final class DisasterRecoveryIT {
         shop.db().put("orders/4", "acknowledged");
         CompletableFuture<?> fatal = shop.db().async().put("orders/3", "never acknowledged");
         await().until(() -> shop.faults.containsKey("n1"));
+        shop.db().close(Duration.ZERO);
         shop.stop();
         assertThat(fatal).failsWithin(TIMEOUT);
         long entry = Long.parseLong(find("Could not apply (?:log )?entry ([0-9]+)", shop.faults.get("n1")));
@@ -313,6 +314,7 @@ final class DisasterRecoveryIT {
     }
 
     @Test
+    @Tag("soak")
     void a_salvage_that_runs_out_of_memory_names_the_entry_and_succeeds_with_more_heap() throws Exception {
         Cluster shop = shop(1);
         for (int i = 0; i < 48; i++) {

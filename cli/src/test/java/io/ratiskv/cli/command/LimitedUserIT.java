@@ -199,7 +199,7 @@ final class LimitedUserIT {
         succeed("admin", "role grant sweeper read bulk/ --prefix");
         succeed("admin", "user add sweeper --role sweeper");
 
-        assertThat(as("sweeper", "del bulk/ --prefix").exitCode()).isEqualTo(5);
+        assertThat(as("sweeper", "del bulk/a/ bulk/c --range").exitCode()).isEqualTo(5);
 
         succeed("admin", "role revoke sweeper read bulk/ --prefix");
         assertThat(succeed("sweeper", "del bulk/a/ --prefix")).contains("deleted 10100");
