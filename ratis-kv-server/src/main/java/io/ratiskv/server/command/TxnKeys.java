@@ -5,7 +5,10 @@ import io.ratiskv.protocol.Operation;
 import io.ratiskv.server.mvcc.KeyInterval;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class TxnKeys {
     private final TreeSet<byte[]> puts = new TreeSet<>(Arrays::compareUnsigned);
     private final List<KeyInterval> deletes = new ArrayList<>();
+    /** The deletes that no other covers, by their first key. Their ends ascend too, so one lookup decides a put. */
+    private final TreeMap<byte[], KeyInterval> widest = new TreeMap<>(Arrays::compareUnsigned);
 
     private TxnKeys() {}
 
@@ -80,11 +85,21 @@ final class TxnKeys {
     }
 
     private byte @Nullable [] duplicateOf(byte[] key) {
-        return puts.contains(key) || deletes.stream().anyMatch(deleted -> deleted.contains(key)) ? key : null;
+        Map.Entry<byte[], KeyInterval> nearest = widest.floorEntry(key);
+        return puts.contains(key) || (nearest != null && nearest.getValue().contains(key)) ? key : null;
     }
 
     private byte @Nullable [] addDelete(KeyInterval deleted) {
         deletes.add(deleted);
+        Map.Entry<byte[], KeyInterval> nearest = widest.floorEntry(deleted.from());
+        if (nearest == null || !nearest.getValue().covers(deleted)) {
+            Iterator<KeyInterval> later =
+                    widest.tailMap(deleted.from()).values().iterator();
+            while (later.hasNext() && deleted.covers(later.next())) {
+                later.remove();
+            }
+            widest.put(deleted.from(), deleted);
+        }
         byte[] put = puts.ceiling(deleted.from());
         return put != null && deleted.contains(put) ? put : null;
     }
