@@ -47,7 +47,7 @@ record WriteServices(FormatGate formats, WriteBatcher writes, SpaceMonitor space
         LiveState live = on.member().state();
         WriteFacts writeFacts = new WriteFacts(
                 command -> quotas.admit(command).and(() -> space.admitMessages(command)),
-                facts::copies,
+                facts::copyCounter,
                 id -> ask(live, state -> state.leases().weightOf(id), 1),
                 () -> on.preGroup().history().idToStore(() -> hasGreetedAll(on)));
         AlarmClock writesDue = on.alarm(System::nanoTime);

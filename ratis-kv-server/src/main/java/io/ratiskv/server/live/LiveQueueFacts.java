@@ -1,14 +1,17 @@
 package io.ratiskv.server.live;
 
+import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.protocol.TopicBinding;
 import io.ratiskv.server.apply.ReplicatedState;
 import io.ratiskv.server.consensus.NotAppendedException;
+import io.ratiskv.server.queue.QueueRoutes;
 import io.ratiskv.server.queue.QueueSettings;
 import io.ratiskv.server.raft.LiveState;
 import io.ratiskv.server.space.QueueFacts;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,9 +52,13 @@ public final class LiveQueueFacts implements QueueFacts {
     }
 
     @Override
-    public List<String> queuesOf(String topic, String routingKey) {
-        return state().map(state -> state.queues().routes().queuesOf(topic, routingKey))
-                .orElse(List.of());
+    public Function<SendRequest, List<String>> router() {
+        Optional<QueueRoutes.Router> router =
+                state().map(state -> state.queues().routes().router());
+        return send -> send.getTopic().isEmpty()
+                ? List.of(send.getQueue())
+                : router.map(topics -> topics.queuesOf(send.getTopic(), send.getRoutingKey()))
+                        .orElse(List.of());
     }
 
     @Override

@@ -10,7 +10,9 @@ import io.ratiskv.server.consensus.NotAppendedException;
 import io.ratiskv.server.queue.OpenDeliveries;
 import io.ratiskv.server.quota.QuotaFacts;
 import io.ratiskv.server.raft.LiveState;
+import java.util.List;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 
 /**
  * Reports the quotas of the live state. While a snapshot is being installed it reports none; the member is not the
@@ -34,16 +36,9 @@ public final class LiveQuotaFacts implements QuotaFacts {
     }
 
     @Override
-    public int copies(SendRequest send) {
-        if (send.getTopic().isEmpty()) {
-            return 1;
-        }
-        return ask(
-                state -> state.queues()
-                        .routes()
-                        .queuesOf(send.getTopic(), send.getRoutingKey())
-                        .size(),
-                0);
+    public ToIntFunction<SendRequest> copyCounter() {
+        Function<SendRequest, List<String>> router = new LiveQueueFacts(live).router();
+        return send -> router.apply(send).size();
     }
 
     @Override

@@ -113,8 +113,13 @@ public final class WriteBatcher implements AutoCloseable {
         int keys = command.hasLeaseRevoke()
                 ? facts.leaseKeys().applyAsInt(command.getLeaseRevoke().getId())
                 : 0;
-        PendingWrite write =
-                new PendingWrite(command, nanoTime.getAsLong(), deadlineNanos, reply, facts.copies(), keys);
+        PendingWrite write = new PendingWrite(
+                command,
+                nanoTime.getAsLong(),
+                deadlineNanos,
+                reply,
+                facts.copies().get(),
+                keys);
         Optional<Refusal> refusal = closed ? Optional.of(shuttingDown()) : intake.admit(write);
         if (refusal.isPresent()) {
             write.refuse(refusal.get());

@@ -13,12 +13,12 @@ import java.util.function.ToIntFunction;
  *
  * @param admission the last check of each write. It runs on the {@code propose} thread of a ready leader, in log order:
  *     every earlier command is then either applied here or still holds its reservation
- * @param copies the number of queues that a message reaches, which is its cost
+ * @param copies for each command, what counts the queues that a message reaches, which is its cost
  * @param leaseKeys a lease's number of keys, which is the cost of revoking it
  * @param historyId the history id that entries carry while the state lacks one
  */
 public record WriteFacts(
         Function<Command, Admission> admission,
-        ToIntFunction<SendRequest> copies,
+        Supplier<ToIntFunction<SendRequest>> copies,
         LongToIntFunction leaseKeys,
         Supplier<String> historyId) {}

@@ -100,12 +100,12 @@ final class QueueRows {
      * pattern has an owner, the row begins with {@link #WITH_OWNERS}, and each pattern is followed by its owner.
      */
     void bound(String topic, MessageQueue queue, NavigableMap<String, Long> patterns) {
-        boolean owned = patterns.values().stream().anyMatch(owner -> owner != BindingOwner.UNKNOWN);
-        boolean implicit = !owned && patterns.size() == 1 && patterns.containsKey(TopicBindings.ALL);
-        Map<String, Long> listed = implicit ? Map.of() : patterns;
         rows.put(
                 ByteBuffer.wrap(named(QUEUE, queue.id.number(), topic)),
                 store -> encoded(row -> {
+                    boolean owned = patterns.values().stream().anyMatch(owner -> owner != BindingOwner.UNKNOWN);
+                    boolean implicit = !owned && patterns.size() == 1 && patterns.containsKey(TopicBindings.ALL);
+                    Map<String, Long> listed = implicit ? Map.of() : patterns;
                     row.writeByte(owned ? WITH_OWNERS : 0);
                     for (Map.Entry<String, Long> pattern : listed.entrySet()) {
                         row.writeUTF(pattern.getKey());

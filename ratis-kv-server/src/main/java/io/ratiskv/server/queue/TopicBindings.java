@@ -1,11 +1,11 @@
 package io.ratiskv.server.queue;
 
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The queues of one topic with their patterns. Thread-safe, because the leader's admission shares it with the writer.
@@ -17,38 +17,71 @@ final class TopicBindings {
     /** Never changed. */
     static final TopicBindings NONE = new TopicBindings();
 
-    private record Pattern(List<String> words, long owner) {}
+    /** Each {@link BindingOwner} by queue, then by pattern. */
+    private final NavigableMap<String, NavigableMap<String, Long>> byQueue = new TreeMap<>();
 
-    /** By queue, then by the text of the pattern. */
-    private final NavigableMap<String, NavigableMap<String, Pattern>> byQueue = new TreeMap<>();
+    private final PatternTree tree = new PatternTree();
+    /** Null if the bindings have changed since it was needed. */
+    private @Nullable List<String> queues;
 
     private int size;
 
-    /** Gives the queue exactly these patterns, each with its owner; without any it is not bound. */
-    synchronized void set(String queue, Map<String, Long> patterns) {
-        NavigableMap<String, Pattern> parsed = new TreeMap<>();
-        patterns.forEach((pattern, owner) -> parsed.put(pattern, new Pattern(RoutingKey.words(pattern), owner)));
-        Map<String, Pattern> before = parsed.isEmpty() ? byQueue.remove(queue) : byQueue.put(queue, parsed);
-        size += parsed.size() - (before == null ? 0 : before.size());
+    /** Adds a binding or changes its owner, and returns whether it is new. */
+    synchronized boolean put(String queue, String pattern, long owner) {
+        boolean isNew = byQueue.computeIfAbsent(queue, _ -> new TreeMap<>()).put(pattern, owner) == null;
+        if (isNew) {
+            tree.add(pattern, queue);
+            queues = null;
+            size++;
+        }
+        return isNew;
+    }
+
+    /** Returns whether the binding existed. */
+    synchronized boolean remove(String queue, String pattern) {
+        NavigableMap<String, Long> patterns = byQueue.get(queue);
+        if (patterns == null || patterns.remove(pattern) == null) {
+            return false;
+        }
+        if (patterns.isEmpty()) {
+            byQueue.remove(queue);
+        }
+        tree.remove(pattern, queue);
+        queues = null;
+        size--;
+        return true;
     }
 
     /** Ascending by name. */
     synchronized List<String> queues() {
-        return List.copyOf(byQueue.keySet());
+        if (queues == null) {
+            queues = List.copyOf(byQueue.keySet());
+        }
+        return queues;
+    }
+
+    synchronized int queueCount() {
+        return byQueue.size();
     }
 
     /** Ascending; empty if the queue is not bound. */
     synchronized List<String> patternsOf(String queue) {
-        Map<String, Pattern> patterns = byQueue.get(queue);
-        return patterns == null ? List.of() : List.copyOf(patterns.keySet());
+        return List.copyOf(viewOf(queue).keySet());
     }
 
-    /** A modifiable copy of the queue's patterns, each with its {@link BindingOwner}. */
+    /** Null if there is no such binding. */
+    synchronized @Nullable Long ownerOf(String queue, String pattern) {
+        return viewOf(queue).get(pattern);
+    }
+
+    /** A copy of the queue's patterns, each with its {@link BindingOwner}. */
     synchronized NavigableMap<String, Long> ownersOf(String queue) {
-        NavigableMap<String, Long> owners = new TreeMap<>();
-        byQueue.getOrDefault(queue, Collections.emptyNavigableMap())
-                .forEach((text, pattern) -> owners.put(text, pattern.owner()));
-        return owners;
+        return new TreeMap<>(viewOf(queue));
+    }
+
+    /** As {@link #ownersOf}, but follows the changes while the queue stays bound. Only the writer may read it. */
+    synchronized NavigableMap<String, Long> viewOf(String queue) {
+        return Collections.unmodifiableNavigableMap(byQueue.getOrDefault(queue, Collections.emptyNavigableMap()));
     }
 
     /** The number of patterns of all queues. */
@@ -57,17 +90,19 @@ final class TopicBindings {
     }
 
     /** The queues of which at least one pattern matches, each once, ascending by name. */
-    synchronized List<String> matching(String routingKey) {
-        if (byQueue.values().stream().allMatch(patterns -> patterns.containsKey(ALL))) {
-            return queues();
-        }
-        RoutingKey key = new RoutingKey(routingKey);
-        List<String> matching = new ArrayList<>();
-        byQueue.forEach((queue, patterns) -> {
-            if (patterns.values().stream().anyMatch(pattern -> key.matches(pattern.words()))) {
-                matching.add(queue);
-            }
-        });
-        return matching;
+    List<String> matching(String routingKey) {
+        return matching(routingKey, _ -> {});
+    }
+
+    /** @param work receives the {@linkplain PatternTree.Search#steps steps} of the search, which all members agree on */
+    List<String> matching(String routingKey, IntConsumer work) {
+        return matchingOrAll(routingKey, Integer.MAX_VALUE, work);
+    }
+
+    /** As {@link #matching}, but returns all queues if the search takes more than these steps. */
+    synchronized List<String> matchingOrAll(String routingKey, int stepsMax, IntConsumer work) {
+        PatternTree.Search search = tree.search(routingKey, stepsMax);
+        work.accept(search.steps());
+        return search.steps() > stepsMax ? queues() : search.queues();
     }
 }

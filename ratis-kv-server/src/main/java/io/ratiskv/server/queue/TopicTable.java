@@ -32,16 +32,14 @@ final class TopicTable {
         if (!topics.containsKey(topic) && topics.size() >= QueueBounds.TOPICS_MAX) {
             throw QueueRefusedException.tooMany("topics", QueueBounds.TOPICS_MAX);
         }
-        NavigableMap<String, Long> patterns = bound.ownersOf(queue.id.name());
-        if (patterns.isEmpty() && bound.queues().size() >= QueueBounds.queuesOfTopicMax(format)) {
+        if (bound.viewOf(queue.id.name()).isEmpty() && bound.queueCount() >= QueueBounds.queuesOfTopicMax(format)) {
             throw QueueRefusedException.tooMany("queues of topic " + topic, QueueBounds.queuesOfTopicMax(format));
         }
-        Long known = patterns.putIfAbsent(pattern, owner);
+        Long known = bound.ownerOf(queue.id.name(), pattern);
         if (known != null) {
             long next = BindingOwner.afterRebinding(known, owner);
             if (next != known) {
-                patterns.put(pattern, next);
-                change(topic, queue, patterns);
+                add(topic, queue, pattern, next);
             }
             return false;
         }
@@ -51,16 +49,33 @@ final class TopicTable {
         if (!pattern.equals(TopicBindings.ALL) && filters >= QueueBounds.patternsMax(format)) {
             throw QueueRefusedException.tooMany("patterns", QueueBounds.patternsMax(format));
         }
-        change(topic, queue, patterns);
+        add(topic, queue, pattern, owner);
         return true;
     }
 
     /** @param pattern empty: all patterns of the queue */
     void unbind(String topic, MessageQueue queue, String pattern) {
-        NavigableMap<String, Long> patterns = bindingsOf(topic).ownersOf(queue.id.name());
-        if (patterns.keySet().removeIf(other -> pattern.isEmpty() || other.equals(pattern))) {
-            change(topic, queue, patterns);
+        TopicBindings bound = bindingsOf(topic);
+        String name = queue.id.name();
+        int before = bound.size();
+        for (String one : pattern.isEmpty() ? bound.patternsOf(name) : List.of(pattern)) {
+            if (bound.remove(name, one) && !one.equals(TopicBindings.ALL)) {
+                filters--;
+            }
         }
+        if (bound.size() == before) {
+            return;
+        }
+        if (bound.viewOf(name).isEmpty()) {
+            queue.topics.remove(topic);
+            rows.unbound(topic, queue);
+        } else {
+            rows.bound(topic, queue, bound.viewOf(name));
+        }
+        if (bound.size() == 0) {
+            topics.remove(topic);
+        }
+        routes.bound(topic, bound);
     }
 
     /** Returns the bindings that users made, ascending by topic, queue and pattern. */
@@ -106,28 +121,20 @@ final class TopicTable {
         return definitions.tailMap(name, false).keySet();
     }
 
-    private void change(String topic, MessageQueue queue, NavigableMap<String, Long> patterns) {
-        restore(topic, queue, patterns);
-        if (patterns.isEmpty()) {
-            rows.unbound(topic, queue);
-        } else {
-            rows.bound(topic, queue, patterns);
-        }
+    private void add(String topic, MessageQueue queue, String pattern, long owner) {
+        restore(topic, queue, Map.of(pattern, owner));
+        rows.bound(topic, queue, bindingsOf(topic).viewOf(queue.id.name()));
     }
 
-    /** Gives the queue exactly these patterns, each with its owner. */
+    /** Adds at least one pattern to the queue, each with its owner. */
     void restore(String topic, MessageQueue queue, Map<String, Long> patterns) {
         TopicBindings bound = topics.computeIfAbsent(topic, any -> new TopicBindings());
-        filters += filtersIn(patterns.keySet()) - filtersIn(bound.patternsOf(queue.id.name()));
-        bound.set(queue.id.name(), patterns);
-        if (patterns.isEmpty()) {
-            queue.topics.remove(topic);
-        } else {
-            queue.topics.add(topic);
-        }
-        if (bound.size() == 0) {
-            topics.remove(topic);
-        }
+        patterns.forEach((pattern, owner) -> {
+            if (bound.put(queue.id.name(), pattern, owner) && !pattern.equals(TopicBindings.ALL)) {
+                filters++;
+            }
+        });
+        queue.topics.add(topic);
         routes.bound(topic, bound);
     }
 

@@ -128,7 +128,7 @@ final class WithheldQueues {
     }
 
     private boolean isBound(Key key) {
-        return topics.bindingsOf(key.topic()).patternsOf(key.queue()).contains(key.pattern());
+        return topics.bindingsOf(key.topic()).ownerOf(key.queue(), key.pattern()) != null;
     }
 
     /** Refuses a binding that could add a record, while too many records outlast their bindings. */

@@ -4,6 +4,7 @@ import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.protocol.WriteId;
 import io.ratiskv.server.access.ActiveQuota;
 import io.ratiskv.server.access.Quotas;
+import java.util.function.ToIntFunction;
 
 /** The facts about the applied state that {@link StorageAdmission} needs. Thread: any. */
 public interface QuotaFacts {
@@ -12,8 +13,8 @@ public interface QuotaFacts {
     /** Bytes or messages. */
     long used(ActiveQuota quota);
 
-    /** How many queues get this message. */
-    int copies(SendRequest send);
+    /** Returns a function from each message of one command to the most queues that get it. Its work is bounded. */
+    ToIntFunction<SendRequest> copyCounter();
 
     /** The bytes with which the message that is out under this token counts against the quota; 0 if none is. */
     long bytesOf(long token, ActiveQuota quota);

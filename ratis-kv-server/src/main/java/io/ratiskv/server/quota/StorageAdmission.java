@@ -6,6 +6,7 @@ import io.ratiskv.protocol.Operation;
 import io.ratiskv.protocol.PutRequest;
 import io.ratiskv.protocol.Quota;
 import io.ratiskv.protocol.QuotaErrors;
+import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.protocol.SettleRequest;
 import io.ratiskv.protocol.TxnRequest;
 import io.ratiskv.server.access.ActiveQuota;
@@ -17,6 +18,7 @@ import io.ratiskv.server.consensus.Refusal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToIntFunction;
 
 /**
  * Enforces quotas of bytes and messages on the leader. An admitted command reserves the most that it can add until its
@@ -59,8 +61,9 @@ public final class StorageAdmission {
 
     private synchronized Admission reserve(Command command, List<ActiveQuota> own, Quotas quotas) {
         List<Reservation> reservations = new ArrayList<>();
+        ToIntFunction<SendRequest> copies = facts.copyCounter();
         for (ActiveQuota quota : own) {
-            long growth = quota.resource() == Quota.Resource.RATE ? 0 : growth(command, quota);
+            long growth = quota.resource() == Quota.Resource.RATE ? 0 : growth(command, quota, copies);
             if (growth > 0) {
                 Account account = accounts.of(quota, quotas);
                 long used = facts.used(quota) + account.reserved;
@@ -101,21 +104,22 @@ public final class StorageAdmission {
         return account == null ? 0 : account.refused;
     }
 
-    private long growth(Command command, ActiveQuota quota) {
+    private long growth(Command command, ActiveQuota quota, ToIntFunction<SendRequest> copies) {
         if (command.hasPut()) {
             return growth(command.getPut(), quota);
         }
-        return growth(command.getTxn(), quota) + growth(command.getCommit().getWritesList(), quota);
+        return growth(command.getTxn(), quota, copies)
+                + growth(command.getCommit().getWritesList(), quota, copies);
     }
 
-    private long growth(TxnRequest txn, ActiveQuota quota) {
-        return Math.max(growth(txn.getSuccessList(), quota), growth(txn.getFailureList(), quota));
+    private long growth(TxnRequest txn, ActiveQuota quota, ToIntFunction<SendRequest> copies) {
+        return Math.max(growth(txn.getSuccessList(), quota, copies), growth(txn.getFailureList(), quota, copies));
     }
 
     /**
      * An acknowledged message makes room for what is committed with it, or its consumer could never free any.
      */
-    private long growth(List<Operation> operations, ActiveQuota quota) {
+    private long growth(List<Operation> operations, ActiveQuota quota, ToIntFunction<SendRequest> copies) {
         boolean inBytes = quota.resource() == Quota.Resource.BYTES;
         long sum = 0;
         for (Operation operation : operations) {
@@ -123,10 +127,10 @@ public final class StorageAdmission {
                 case PUT -> growth(operation.getPut(), quota);
                 case ADD -> growth(operation.getAdd(), quota);
                 case SEND ->
-                    facts.copies(operation.getSend())
+                    copies.applyAsInt(operation.getSend())
                             * (inBytes ? operation.getSend().getSerializedSize() : 1L);
                 case SETTLE -> -freed(operation.getSettle(), quota);
-                case TXN -> growth(operation.getTxn(), quota);
+                case TXN -> growth(operation.getTxn(), quota, copies);
                 case DELETE_RANGE, RANGE, OPERATION_NOT_SET -> 0;
             };
         }

@@ -6,6 +6,7 @@ import io.ratiskv.protocol.TxnRequest;
 import io.ratiskv.server.command.Command;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -24,21 +25,14 @@ final class BacklogGuard {
      * Counts only queues that grow without their senders noticing: those that get copies from a topic, or have dead
      * letters.
      */
-    Optional<String> largerThan(int messages, Command command) {
+    Optional<String> largerThan(int messages, Command command, Function<SendRequest, List<String>> router) {
         return sends(command)
-                .flatMap(send -> targets(send).stream().filter(queue -> {
+                .flatMap(send -> router.apply(send).stream().filter(queue -> {
                     String deadLetterQueue = queues.deadLetterQueueOf(queue);
                     long letters = deadLetterQueue == null ? 0 : queues.messagesOf(deadLetterQueue);
                     return (letters > 0 || !send.getTopic().isEmpty()) && queues.messagesOf(queue) + letters > messages;
                 }))
                 .findFirst();
-    }
-
-    /** The queues that get the message. */
-    List<String> targets(SendRequest send) {
-        return send.getTopic().isEmpty()
-                ? List.of(send.getQueue())
-                : queues.queuesOf(send.getTopic(), send.getRoutingKey());
     }
 
     private static Stream<SendRequest> sends(Command command) {

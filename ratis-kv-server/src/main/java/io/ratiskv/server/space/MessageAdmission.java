@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
  * Decides whether a leader proposes a command that adds messages to queues. Every member keeps all messages, so the
@@ -115,9 +116,10 @@ public final class MessageAdmission {
     }
 
     private synchronized Admission admitSends(Command command) {
+        Function<SendRequest, List<String>> router = queues.router();
         // A settlement frees nothing for other commands until it is applied: it may be refused.
-        Growth growth = growth(command.getTxn())
-                .plus(growth(command.getCommit().getWritesList()))
+        Growth growth = growth(command.getTxn(), router)
+                .plus(growth(command.getCommit().getWritesList(), router))
                 .max(Growth.NONE);
         if (growth.equals(Growth.NONE)) {
             return Admission.Granted.FREE;
@@ -128,7 +130,7 @@ public final class MessageAdmission {
             return new Admission.Refused(tooManyMessages(messages, growth.messages(), limit));
         }
         Optional<Refusal> backlog = growth.messages() > 0
-                ? backlogRefusal(command, growth.messages(), messages + growth.messages(), limit)
+                ? backlogRefusal(command, growth.messages(), messages + growth.messages(), limit, router)
                 : Optional.empty();
         if (backlog.isPresent()) {
             return new Admission.Refused(backlog.get());
@@ -159,11 +161,12 @@ public final class MessageAdmission {
      *
      * @param messages of all queues, if the command is applied
      */
-    private Optional<Refusal> backlogRefusal(Command command, long added, long messages, int limit) {
+    private Optional<Refusal> backlogRefusal(
+            Command command, long added, long messages, int limit, Function<SendRequest, List<String>> router) {
         if (!Reserve.isReached(limit, messages)) {
             return Optional.empty();
         }
-        Optional<String> reason = backlogs.largerThan(limit / 2, command)
+        Optional<String> reason = backlogs.largerThan(limit / 2, command, router)
                 .map(queue -> "queue " + queue + " and its dead letters hold more than half of the " + limit
                         + " messages that " + SETTING + " allows, and the last tenth is reserved for other queues:"
                         + " consume or purge them");
@@ -192,29 +195,29 @@ public final class MessageAdmission {
         });
     }
 
-    private Growth growth(TxnRequest txn) {
-        return growth(txn.getSuccessList()).max(growth(txn.getFailureList()));
+    private Growth growth(TxnRequest txn, Function<SendRequest, List<String>> router) {
+        return growth(txn.getSuccessList(), router).max(growth(txn.getFailureList(), router));
     }
 
-    private Growth growth(List<Operation> operations) {
+    private Growth growth(List<Operation> operations, Function<SendRequest, List<String>> router) {
         Growth sum = Growth.NONE;
         for (Operation operation : operations) {
             sum = sum.plus(
                     switch (operation.getOperationCase()) {
-                        case SEND -> growth(operation.getSend());
+                        case SEND -> growth(operation.getSend(), router);
                         case SETTLE ->
                             operation.getSettle().getKind() == SettleRequest.Kind.DONE
                                     ? new Growth(-1, 0)
                                     : Growth.NONE;
-                        case TXN -> growth(operation.getTxn());
+                        case TXN -> growth(operation.getTxn(), router);
                         case PUT, ADD, DELETE_RANGE, RANGE, OPERATION_NOT_SET -> Growth.NONE;
                     });
         }
         return sum;
     }
 
-    private Growth growth(SendRequest send) {
-        long copies = (long) backlogs.targets(send).size() + bindsInFlight.getOrDefault(send.getTopic(), 0);
+    private Growth growth(SendRequest send, Function<SendRequest, List<String>> router) {
+        long copies = (long) router.apply(send).size() + bindsInFlight.getOrDefault(send.getTopic(), 0);
         return new Growth(copies, send.getMessageId().isEmpty() ? 0 : copies);
     }
 

@@ -1,8 +1,10 @@
 package io.ratiskv.server.space;
 
+import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.protocol.TopicBinding;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,8 +26,11 @@ public interface QueueFacts {
     /** Remembered message ids; those that are kept as text count by their length. */
     int knownIds();
 
-    /** The queues that get a copy of a message with this routing key. */
-    List<String> queuesOf(String topic, String routingKey);
+    /**
+     * Returns a function from each message of one command to the queues that get it. Its work is bounded, so it names
+     * too many queues for a command that is very expensive to route.
+     */
+    Function<SendRequest, List<String>> router();
 
     /** Whether this binding exists. */
     boolean isBound(TopicBinding binding);

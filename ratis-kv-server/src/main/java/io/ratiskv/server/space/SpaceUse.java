@@ -15,6 +15,7 @@ import io.ratiskv.server.command.RangeMessages;
 import io.ratiskv.server.mvcc.KeyInterval;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -61,7 +62,7 @@ record SpaceUse(Growth growth, long writtenBytes, List<KeyInterval> superseded) 
             case LEASE_GRANT -> command.getLeaseGrant().getDetached() ? GROWS : SMALL;
             case DELETE_RANGE -> new SpaceUse(Growth.NONE, 0, List.of(interval(command.getDeleteRange())));
             case TXN -> of(command.getTxn(), queues);
-            case COMMIT -> of(command.getCommit().getWritesList(), queues);
+            case COMMIT -> of(command.getCommit().getWritesList(), queues, queues.router());
             case QUEUE ->
                 creates(command.getQueue(), queues)
                         ? new SpaceUse(
@@ -93,8 +94,9 @@ record SpaceUse(Growth growth, long writtenBytes, List<KeyInterval> superseded) 
     }
 
     private static SpaceUse of(TxnRequest txn, QueueFacts queues) {
-        SpaceUse success = of(txn.getSuccessList(), queues);
-        SpaceUse failure = of(txn.getFailureList(), queues);
+        Function<SendRequest, List<String>> router = queues.router();
+        SpaceUse success = of(txn.getSuccessList(), queues, router);
+        SpaceUse failure = of(txn.getFailureList(), queues, router);
         SpaceUse worse = new SpaceUse(
                 success.growth.compareTo(failure.growth) >= 0 ? success.growth : failure.growth,
                 Math.max(success.writtenBytes, failure.writtenBytes),
@@ -108,8 +110,9 @@ record SpaceUse(Growth growth, long writtenBytes, List<KeyInterval> superseded) 
     }
 
     /** For operations that are applied together or not at all. */
-    private static SpaceUse of(List<Operation> operations, QueueFacts queues) {
-        Writes writes = new Writes(queues);
+    private static SpaceUse of(
+            List<Operation> operations, QueueFacts queues, Function<SendRequest, List<String>> router) {
+        Writes writes = new Writes(router);
         writes.add(operations);
         List<SettleRequest> settlements = operations.stream()
                 .filter(Operation::hasSettle)
@@ -145,7 +148,7 @@ record SpaceUse(Growth growth, long writtenBytes, List<KeyInterval> superseded) 
 
     /** Adds up what operations write, including both branches of nested transactions. */
     private static final class Writes {
-        private final QueueFacts queues;
+        private final Function<SendRequest, List<String>> router;
         private final List<KeyInterval> superseded = new ArrayList<>();
         private long addedBytes;
 
@@ -155,8 +158,8 @@ record SpaceUse(Growth growth, long writtenBytes, List<KeyInterval> superseded) 
         /** Not lasting growth: a message keeps only its last reason. */
         private long reasonBytes;
 
-        Writes(QueueFacts queues) {
-            this.queues = queues;
+        Writes(Function<SendRequest, List<String>> router) {
+            this.router = router;
         }
 
         void add(List<Operation> operations) {
@@ -193,9 +196,7 @@ record SpaceUse(Growth growth, long writtenBytes, List<KeyInterval> superseded) 
         }
 
         private void add(SendRequest send) {
-            long copies = send.getTopic().isEmpty()
-                    ? 1
-                    : queues.queuesOf(send.getTopic(), send.getRoutingKey()).size();
+            long copies = router.apply(send).size();
             addedBytes += copies * ROW_BYTES + send.getSerializedSize();
         }
     }

@@ -55,7 +55,7 @@ abstract class BatchedWrites {
 
     WriteBatcher batcher(BatchLimits limits) {
         WriteFacts facts = new WriteFacts(
-                command -> admission.apply(command), send -> copies, id -> leaseKeys.applyAsInt(id), () -> "");
+                command -> admission.apply(command), () -> send -> copies, id -> leaseKeys.applyAsInt(id), () -> "");
         return Batchers.plain(log, new LogClock(() -> appliedLogTime, clock), limits, propose, clock, facts);
     }
 

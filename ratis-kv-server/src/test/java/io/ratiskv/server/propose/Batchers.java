@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 public final class Batchers {
     /** Admits every write, at the least cost. */
     public static final WriteFacts NO_FACTS =
-            new WriteFacts(command -> Admission.Granted.FREE, send -> 1, id -> 1, () -> "");
+            new WriteFacts(command -> Admission.Granted.FREE, () -> send -> 1, id -> 1, () -> "");
 
     private Batchers() {}
 

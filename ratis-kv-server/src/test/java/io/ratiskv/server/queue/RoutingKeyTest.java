@@ -49,7 +49,9 @@ class RoutingKeyTest {
     }
 
     private static boolean matches(String pattern, String key) {
-        return new RoutingKey(key).matches(RoutingKey.words(pattern));
+        TopicBindings bindings = new TopicBindings();
+        bindings.put("queue", pattern, BindingOwner.UNKNOWN);
+        return !bindings.matching(key).isEmpty();
     }
 
     /** Every sequence of one to four of these words. */

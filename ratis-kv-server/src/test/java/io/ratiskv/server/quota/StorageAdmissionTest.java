@@ -16,6 +16,7 @@ import io.ratiskv.server.access.SomePermissions;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.consensus.Admission;
 import io.ratiskv.server.consensus.Refusal;
+import java.util.function.ToIntFunction;
 import org.junit.jupiter.api.Test;
 
 class StorageAdmissionTest {
@@ -125,8 +126,8 @@ class StorageAdmissionTest {
         }
 
         @Override
-        public int copies(SendRequest send) {
-            return send.getTopic().isEmpty() ? 1 : 3;
+        public ToIntFunction<SendRequest> copyCounter() {
+            return send -> send.getTopic().isEmpty() ? 1 : 3;
         }
 
         /** A token is a delivery of that many bytes. */

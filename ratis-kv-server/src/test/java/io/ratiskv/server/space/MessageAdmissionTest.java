@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -256,8 +257,11 @@ class MessageAdmissionTest {
         }
 
         @Override
-        public List<String> queuesOf(String topic, String routingKey) {
-            return Collections.nCopies(fanOuts.getOrDefault(topic + routingKey, 0), "subscriber");
+        public Function<SendRequest, List<String>> router() {
+            return send -> send.getTopic().isEmpty()
+                    ? List.of(send.getQueue())
+                    : Collections.nCopies(
+                            fanOuts.getOrDefault(send.getTopic() + send.getRoutingKey(), 0), "subscriber");
         }
 
         @Override

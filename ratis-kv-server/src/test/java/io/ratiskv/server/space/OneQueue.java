@@ -1,8 +1,10 @@
 package io.ratiskv.server.space;
 
+import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.protocol.TopicBinding;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,13 +38,17 @@ final class OneQueue implements QueueFacts {
     }
 
     @Override
-    public List<String> queuesOf(String topic, String routingKey) {
+    public Function<SendRequest, List<String>> router() {
+        return send -> send.getTopic().isEmpty() ? List.of(send.getQueue()) : queuesOf(send.getTopic());
+    }
+
+    private static List<String> queuesOf(String topic) {
         return topic.equals("news") ? List.of("jobs") : List.of();
     }
 
     @Override
     public boolean isBound(TopicBinding binding) {
-        return queuesOf(binding.getTopic(), "").contains(binding.getQueue());
+        return queuesOf(binding.getTopic()).contains(binding.getQueue());
     }
 
     @Override
