@@ -33,6 +33,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -58,8 +59,8 @@ final class BackgroundTasks {
         this.writing = writing;
     }
 
-    /** Starts the tasks and returns the timer, so that the caller can schedule others on it. */
-    ScheduledExecutorService start(AppliedRelay applied) {
+    /** Starts the tasks and returns the check of the leader, for its alarm. */
+    FailingLeader start(AppliedRelay applied) {
         LeaderlessWatches leaderless = new LeaderlessWatches(
                 on.log()::status,
                 on.member()::knownCommitIndex,
@@ -76,7 +77,7 @@ final class BackgroundTasks {
         ScheduledExecutorService timer = on.timer();
         on.stops().push(timer::shutdownNow); // Stop it before the services that it uses.
         startPulse(applied);
-        startPolling();
+        FailingLeader failingLeader = startPolling();
         PeriodicTask.aligned(
                 timer,
                 LAG_CHECK_MILLIS,
@@ -98,7 +99,7 @@ final class BackgroundTasks {
         space.start();
         PeriodicTask.aligned(timer, SPACE_CHECK_MILLIS, "check free space", space::check);
         PeriodicTask.aligned(timer, LAG_CHECK_MILLIS, "refill the space budget", space::refill);
-        return timer;
+        return failingLeader;
     }
 
     private void startPulse(AppliedRelay applied) {
@@ -112,7 +113,7 @@ final class BackgroundTasks {
     }
 
     /** One status request to each follower serves all checks. */
-    private void startPolling() {
+    private FailingLeader startPolling() {
         Map<Peer, CompletableFuture<StatusResponse>> round = new HashMap<>();
         Function<Peer, CompletableFuture<StatusResponse>> poll = peer -> round.computeIfAbsent(peer, peers()::statusOf);
         MemberFormats formats = new MemberFormats(
@@ -135,6 +136,7 @@ final class BackgroundTasks {
             lagging.check();
             failingLeader.check();
         });
+        return failingLeader;
     }
 
     private LeaseExpirer expirer() {
@@ -255,6 +257,11 @@ final class BackgroundTasks {
             @Override
             public Set<Object> ownWork() {
                 return member.ownWork(writing.writes().hasWork());
+            }
+
+            @Override
+            public Optional<String> refusal() {
+                return member.refusal();
             }
 
             @Override

@@ -13,6 +13,7 @@ import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.consensus.LogClock;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.ReplicatedLog;
+import io.ratiskv.server.failover.FailingLeader;
 import io.ratiskv.server.live.AppliedRelay;
 import io.ratiskv.server.live.LiveQuotaFacts;
 import io.ratiskv.server.live.LogTimeRelay;
@@ -54,6 +55,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -137,13 +139,14 @@ public final class KvServer implements AutoCloseable {
         ReadServices reading = ReadServices.open(on, applied);
         requireCertificates(preGroup, reading.access().permissions()); // The log may have changed them.
         WriteServices writing = WriteServices.open(on);
-        ScheduledExecutorService timer = new BackgroundTasks(on, reading, writing).start(applied);
+        FailingLeader leader = new BackgroundTasks(on, reading, writing).start(applied);
+        ScheduledExecutorService timer = on.timer();
         startHousekeeping(on, writing);
         EarlierData earlier = new EarlierData(preGroup.directory(), on.member());
         DataAlarms data = DataAlarms.of(on.member(), earlier, history);
-        show(on, reading, writing, comparison, data, timer);
+        show(on, reading, writing, comparison, data, leader);
         BackupService backups = openBackups(on, reading, writing, timer);
-        MemberFacts facts = facts(on, reading, writing, comparison, data);
+        MemberFacts facts = facts(on, reading, writing, comparison, data, leader);
         Runnable announce = () -> preGroup.frontEnd().announce(facts.topology());
         announce.run();
         PeriodicTask.aligned(timer, TOPOLOGY_CHECK_MILLIS, "announce the topology", announce);
@@ -206,14 +209,21 @@ public final class KvServer implements AutoCloseable {
             WriteServices writing,
             MemberComparison comparison,
             DataAlarms data,
-            ScheduledExecutorService timer) {
+            FailingLeader leader) {
         LogWrites logWrites = on.member().logWrites(System::nanoTime);
         MemberHealth checks = new MemberHealth(
                 MemberHealth.of(on.member(), logWrites, writing.space()::alarms),
                 config.http().readiness());
-        PeriodicTask.aligned(timer, HEALTH_CHECK_MILLIS, "check that entries are being applied", checks::check);
+        PeriodicTask.aligned(on.timer(), HEALTH_CHECK_MILLIS, "check that entries are being applied", checks::check);
         MemberMonitoring monitoring = on.preGroup().monitoring();
-        monitoring.health().setSource(checks, List.of(() -> ComparisonServices.readiness(comparison), data::readiness));
+        monitoring
+                .health()
+                .setSource(
+                        checks,
+                        List.of(
+                                () -> ComparisonServices.readiness(comparison),
+                                data::readiness,
+                                () -> MemberHealth.writes(leader.alarm())));
         MetricSources sources = monitoring.sources();
         LiveState state = on.member().state();
         data.connect(sources);
@@ -253,12 +263,13 @@ public final class KvServer implements AutoCloseable {
             ReadServices reading,
             WriteServices writing,
             MemberComparison comparison,
-            DataAlarms data) {
+            DataAlarms data,
+            FailingLeader leader) {
         return new MemberFacts(
                 config.cluster().id(),
                 on.preGroup().join().self(),
                 on.member(),
-                leader -> on.preGroup().peers().responsive(leader)
+                peer -> on.preGroup().peers().responsive(peer)
                         && on.member().leaderContact().isRecent(),
                 writing.space(),
                 reading.pool(),
@@ -268,7 +279,8 @@ public final class KvServer implements AutoCloseable {
                 reading.access(),
                 on.preGroup().monitoring()::figures,
                 comparison,
-                data::alarms,
+                () -> Stream.concat(data.alarms().stream(), leader.alarm().stream())
+                        .toList(),
                 on.preGroup().history());
     }
 

@@ -1,6 +1,7 @@
 package io.ratiskv.server.failover;
 
 import io.ratiskv.protocol.retry.ExponentialBackoff;
+import io.ratiskv.server.consensus.ApplyProgress;
 import io.ratiskv.server.consensus.LeaderLag;
 import io.ratiskv.server.consensus.Leadership;
 import io.ratiskv.server.consensus.Leadership.Voters;
@@ -12,11 +13,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,12 +29,13 @@ import org.slf4j.LoggerFactory;
  * <p>There is one rule for slowness: <b>the followers have been waiting for the leader for longer than a failover
  * would take on their disks.</b> They wait while they have stored or applied what the leader has not
  * ({@link LeaderLag}), or while they are idle and the leader's work makes no progress at all. If all members are slow,
- * nobody waits for the leader alone, and a failover is expensive.
+ * nobody waits for the leader alone, and a failover is expensive. An entry that Raft has refused counts as such work
+ * until Raft accepts another. Writes that are rejected earlier, as for a quota, never reach Raft.
  *
  * <p>A leader also gives way if it cannot exchange requests on the client port, where reads are confirmed, or if its
  * disk is full. Without a majority it steps down, so that its clients look for another leader.
  *
- * <p>Thread: {@link #check} runs on {@code timer}; the transfer runs on the executor.
+ * <p>Thread: {@link #check} runs on {@code timer}; the transfer runs on the executor, and {@link #alarm} on any.
  */
 public final class FailingLeader {
     private static final Logger LOG = LoggerFactory.getLogger(FailingLeader.class);
@@ -58,8 +62,14 @@ public final class FailingLeader {
         /** How long a majority currently needs to store an entry. */
         Duration storeTime();
 
-        /** Identifies each piece of work that waits only for this leader. Any progress changes its identifier. */
+        /**
+         * Identifies each piece of work that waits only for this leader. Any progress changes its identifier; that of the
+         * next commit is the commit index.
+         */
         Set<Object> ownWork();
+
+        /** Why Raft has refused an entry while none was in flight; empty if it has accepted one since. */
+        Optional<String> refusal();
 
         /** Requests an entry, an empty one if no write waits. It counts as a waiting write, and has no deadline. */
         void requestEntry();
@@ -84,6 +94,7 @@ public final class FailingLeader {
     private final Duration electionTimeout;
     private final LongSupplier nanoTime;
     private volatile boolean givingWay;
+    private volatile @Nullable String alarm;
 
     private long term = -1;
     private long leadsSinceNanos;
@@ -123,6 +134,7 @@ public final class FailingLeader {
     public void check() {
         LogStatus log = leadership.status();
         if (!log.isLeader()) {
+            alarm = null;
             reports.poll(List.of(), log.appliedIndex());
             return;
         }
@@ -159,10 +171,23 @@ public final class FailingLeader {
                 log.appliedIndex());
     }
 
+    /** Says that this leader has committed no write for ten seconds, although no other member has held it up. */
+    public Optional<String> alarm() {
+        return Optional.ofNullable(alarm);
+    }
+
     private Wait longestWait(LogStatus log, Voters voters, Set<String> followers) {
         long applied = log.appliedIndex();
         Duration disk = raft.diskDelay();
-        Duration stall = stall(applied);
+        Optional<String> refusal = raft.refusal();
+        Duration stall = stall(log, refusal.isPresent());
+        int checks = stall.isPositive() || refusal.isPresent() ? checksByWork.getOrDefault(log.commitIndex(), 0) : 0;
+        alarm = checks < ApplyProgress.STALLED_CHECKS
+                ? null
+                : "it leads, but has committed no write for "
+                        + CHECK_INTERVAL.multipliedBy(checks).toSeconds() + " s"
+                        + refusal.map(cause -> " (" + cause + ")").orElse("")
+                        + ", and no other member has taken over. Check the other members, then restart this one";
         applying.sample(nanoTime.getAsLong(), log.commitIndex(), applied, reports.appliedMax(), raft.storeTime());
         return Collections.max(
                 List.of(
@@ -172,6 +197,8 @@ public final class FailingLeader {
                                 applying.delay(),
                                 select(followers, id -> reports.applied(id) > applied),
                                 "it applies entries later than other members. Check its disk and its CPU"),
+                        // Such a leader still stores entries and votes, so one follower can be enough.
+                        new Wait(refusal.isPresent() ? stall : Duration.ZERO, followers, "Raft refuses its writes"),
                         new Wait(
                                 voters.isMajority(followers) ? stall : Duration.ZERO,
                                 followers,
@@ -179,16 +206,19 @@ public final class FailingLeader {
                 Comparator.comparing(Wait::time));
     }
 
-    private Duration stall(long applied) {
-        Set<Object> work = raft.ownWork();
+    private Duration stall(LogStatus log, boolean isRefused) {
+        Set<Object> work = new HashSet<>(raft.ownWork());
+        if (isRefused) {
+            work.add(log.commitIndex());
+        }
         checksByWork.keySet().retainAll(work);
         if (checksByWork.isEmpty()) {
-            appliedBeforeStall = applied;
+            appliedBeforeStall = log.appliedIndex();
         }
         work.forEach(piece -> checksByWork.merge(piece, 1, Integer::sum));
-        if (checksByWork.containsValue(2)) {
+        if (checksByWork.containsValue(2) || isRefused) {
             // A healthy leader that rejects every write would show no progress otherwise. The entry also shows whether
-            // the followers' disks have stalled too.
+            // the followers' disks have stalled too, or whether a refusal has ended.
             raft.requestEntry();
         }
         // Followers with a backlog stop reading entries. If all have one, the stall is theirs.

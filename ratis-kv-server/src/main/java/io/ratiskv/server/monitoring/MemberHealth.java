@@ -11,6 +11,7 @@ import io.ratiskv.server.raft.RatisMember;
 import io.ratiskv.server.raft.disk.LogWrites;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -110,6 +111,11 @@ public final class MemberHealth implements Health.Source {
                 return alarms.get();
             }
         };
+    }
+
+    /** Returns the readiness check for a leader's alarm that it commits no writes. */
+    public static Check writes(Optional<String> alarm) {
+        return Check.of("writes", alarm.isEmpty(), alarm.orElse("none is held up by this member"));
     }
 
     /** Called twice a second. */

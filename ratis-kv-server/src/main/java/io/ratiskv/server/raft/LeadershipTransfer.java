@@ -3,6 +3,7 @@ package io.ratiskv.server.raft;
 import io.ratiskv.server.command.LogPosition;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.MemberId;
+import io.ratiskv.server.raft.workaround.TransferEnd;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,6 +107,7 @@ public final class LeadershipTransfer {
         long deadline = System.nanoTime() + ATTEMPTS_WITHIN.toNanos();
         if (transferring.tryLock(ATTEMPTS_WITHIN.toNanos(), TimeUnit.NANOSECONDS)) {
             try {
+                log.expectRefusals(true);
                 List<RaftPeerId> others = new ArrayList<>(candidates(isEligible));
                 List<RaftPeerId> first = others.stream()
                         .filter(bestWithoutLastEntries()::contains)
@@ -117,6 +119,7 @@ public final class LeadershipTransfer {
                     return true;
                 }
             } finally {
+                log.expectRefusals(false);
                 transferring.unlock();
             }
         }
@@ -271,13 +274,15 @@ public final class LeadershipTransfer {
 
     private boolean transferTo(@Nullable RaftPeerId peer, long millis) throws InterruptedException {
         try {
-            RaftClientReply reply = server.transferLeadershipAsync(new TransferLeadershipRequest(
-                            ClientId.randomId(),
-                            server.getId(),
-                            division.getGroup().getGroupId(),
-                            1,
-                            peer,
-                            millis))
+            RaftClientReply reply = TransferEnd.transfer(
+                            division,
+                            new TransferLeadershipRequest(
+                                    ClientId.randomId(),
+                                    server.getId(),
+                                    division.getGroup().getGroupId(),
+                                    1,
+                                    peer,
+                                    millis))
                     .get(millis, TimeUnit.MILLISECONDS);
             return reply.isSuccess();
         } catch (IOException | ExecutionException | TimeoutException e) {

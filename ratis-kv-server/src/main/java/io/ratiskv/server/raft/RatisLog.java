@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -74,6 +75,12 @@ final class RatisLog implements ReplicatedLog, Leadership {
     private final AtomicLong nextCallId = new AtomicLong(1);
     /** The last completed call. The next request names it, so that Ratis evicts it from its retry cache immediately. */
     private final AtomicReference<@Nullable Long> answered = new AtomicReference<>();
+
+    private volatile boolean expectsRefusals;
+    private volatile @Nullable Refused refused;
+
+    /** Why Ratis did not append an entry, and what this member had applied then. */
+    private record Refused(String cause, long appliedIndex) {}
 
     /** @param entryBytesMax Ratis' bound on an entry with its header */
     RatisLog(RaftServer.Division division, KvStateMachine machine, long entryBytesMax) {
@@ -158,8 +165,24 @@ final class RatisLog implements ReplicatedLog, Leadership {
         if (pending.appended()) {
             pending.results().completeExceptionally(new OutcomeUnknownException("leadership was lost: " + text));
         } else {
+            if (cause != null && !expectsRefusals) {
+                refused = new Refused(
+                        cause.getClass().getSimpleName(), division.getInfo().getLastAppliedIndex());
+            }
             pending.results().completeExceptionally(new NotAppendedException(reasonOf(cause), text));
         }
+    }
+
+    /** Ratis refuses entries during a transfer of leadership, which is no fault. */
+    void expectRefusals(boolean expected) {
+        expectsRefusals = expected;
+    }
+
+    /** See {@link RatisMember#refusal}. Any later entry ends it, including the first of a new term. */
+    Optional<String> refusal() {
+        return Optional.ofNullable(refused)
+                .filter(last -> last.appliedIndex() == lastEntry().index())
+                .map(Refused::cause);
     }
 
     private NotAppendedException.Reason reasonOf(@Nullable Throwable cause) {

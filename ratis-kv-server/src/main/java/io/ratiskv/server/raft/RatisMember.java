@@ -221,6 +221,11 @@ public final class RatisMember implements AutoCloseable {
         return log.ownWork(writesWait);
     }
 
+    /** Why Ratis has refused an entry while none was in flight; empty if it has appended one since. */
+    public Optional<String> refusal() {
+        return log.refusal();
+    }
+
     /** The names of the members that wait for an entry which this leader cannot read. */
     public List<String> starvedFollowers() {
         KvStateMachine machine = (KvStateMachine) division.getStateMachine();

@@ -9,6 +9,7 @@ import io.ratiskv.server.raft.RatisMember;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -69,6 +70,11 @@ final class Failover implements FailingLeader.Raft {
     @Override
     public Set<Object> ownWork() {
         return member.ownWork(false);
+    }
+
+    @Override
+    public Optional<String> refusal() {
+        return Optional.empty(); // Without requested entries, the end of a refusal would go unnoticed.
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -35,6 +36,7 @@ class FailingLeaderTest {
     private int stepDowns;
     private Set<String> withSpace = Set.of();
     private Set<Object> work = Set.of();
+    private Optional<String> refusal = Optional.empty();
     private Runnable onEntryRequest = () -> {};
     private Map<String, Long> silences = RESPONSIVE;
     private Set<String> unreachable = Set.of();
@@ -228,6 +230,57 @@ class FailingLeaderTest {
     }
 
     @Test
+    void a_leader_whose_entries_are_refused_resigns_with_backoff_even_to_a_single_follower() {
+        refusal = Optional.of("LeaderSteppingDownException");
+        silences = Map.of("n2", 0L, "n3", 9_000L);
+        check(STALLED_CHECKS - 1);
+        assertThat(resignations).isEmpty();
+        check(1);
+        assertThat(resignations).containsExactly(Set.of("n2"));
+        check(CHECKS_PER_MINUTE - STALLED_CHECKS);
+        assertThat(resignations).hasSize(5);
+    }
+
+    @Test
+    void a_leader_stays_if_a_refusal_ends_although_no_client_writes_again() {
+        refusal = Optional.of("LeaderSteppingDownException");
+        check(3);
+        onEntryRequest = () -> refusal = Optional.empty();
+        check(CHECKS_PER_MINUTE);
+        assertThat(resignations).isEmpty();
+    }
+
+    @Test
+    void the_only_member_stays_and_raises_an_alarm_while_its_entries_are_refused() {
+        leadership.become(new Voters("n1", FakeLeadership.peers("n1"), List.of()));
+        silences = Map.of();
+        refusal = Optional.of("ResourceUnavailableException");
+        check(19);
+        assertThat(leader.alarm()).isEmpty();
+        check(1);
+        assertThat(leader.alarm().orElseThrow()).contains("no write for 10 s (ResourceUnavailableException)");
+        assertThat(resignations).isEmpty();
+        assertThat(stepDowns).isZero();
+
+        refusal = Optional.empty();
+        check(1);
+        assertThat(leader.alarm()).isEmpty();
+    }
+
+    @Test
+    void stalled_writes_raise_the_alarm_while_this_member_leads_but_a_hung_read_does_not() {
+        work = Set.of("hung read");
+        check(CHECKS_PER_MINUTE);
+        assertThat(leader.alarm()).isEmpty();
+        work = Set.of(status().commitIndex());
+        check(20);
+        assertThat(leader.alarm()).isPresent();
+        role = Role.FOLLOWER;
+        check(1);
+        assertThat(leader.alarm()).isEmpty();
+    }
+
+    @Test
     void a_stalled_leader_stays_while_all_followers_have_a_backlog() {
         applied = 100;
         work = Set.of(applied);
@@ -298,6 +351,11 @@ class FailingLeaderTest {
         @Override
         public Set<Object> ownWork() {
             return work;
+        }
+
+        @Override
+        public Optional<String> refusal() {
+            return refusal;
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.ratiskv.server.raft;
 
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.server.apply.ReplicatedState;
@@ -10,6 +11,7 @@ import io.ratiskv.server.membership.GroupMember;
 import io.ratiskv.server.raft.workaround.RequesteeGuard;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -17,20 +19,28 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.thirdparty.com.google.common.util.concurrent.MoreExecutors;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.util.TimeDuration;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -280,6 +290,118 @@ class FailingLeaderIT {
             } finally {
                 loss.ended.complete(null);
             }
+        }
+    }
+
+    @Test
+    void a_transfer_that_fails_at_once_leaves_the_leader_accepting_writes() throws Exception {
+        try (LocalGroup group = startWithN1Leading()) {
+            RatisMember leader = group.member("n1");
+
+            withImmediateFailure(
+                    group, () -> assertThat(leader.handOver().to("n3"::equals)).isFalse());
+
+            group.put("after", 1);
+            assertThat(group.leader()).isEqualTo("n1");
+        }
+    }
+
+    /** Fails when Ratis has the fix of RATIS-2834, which makes {@code TransferEnd} unnecessary. */
+    @Test
+    void a_leader_whose_entries_ratis_refuses_reports_that_and_can_resign() throws Exception {
+        try (LocalGroup group = startWithN1Leading()) {
+            RatisMember leader = group.member("n1");
+            RaftServer.Division division = leader.division();
+            TransferLeadershipRequest unguarded = new TransferLeadershipRequest(
+                    ClientId.randomId(),
+                    division.getId(),
+                    division.getGroup().getGroupId(),
+                    1,
+                    RaftPeerId.valueOf("n3"),
+                    1_000);
+            withImmediateFailure(group, () -> division.getRaftServer().transferLeadership(unguarded));
+            assertThat(leader.refusal()).isEmpty();
+
+            assertThat(group.propose("refused", 1)).failsWithin(TIMEOUT);
+            assertThat(leader.refusal()).contains("LeaderSteppingDownException");
+
+            await().until(() -> leader.handOver().to("n2"::equals));
+            await().until(group::leader, "n2"::equals);
+            group.put("at the successor", 1);
+            await().until(() -> leader.refusal().isEmpty());
+        }
+    }
+
+    @Test
+    void entries_that_are_refused_during_a_transfer_are_no_fault_of_the_leader() throws Exception {
+        try (LocalGroup group = startWithN1Leading()) {
+            RatisMember leader = group.member("n1");
+            group.stop("n3");
+            group.put("which n3 lacks", 1);
+            FutureTask<Boolean> transfer =
+                    new FutureTask<>(() -> leader.handOver().to("n3"::equals, TIMEOUT));
+            Thread thread = Thread.ofPlatform().start(transfer);
+            try {
+                await().until(() -> group.propose("refused", 1)
+                        .handle((_, failure) -> failure != null)
+                        .get());
+
+                assertThat(leader.refusal()).isEmpty();
+            } finally {
+                thread.interrupt();
+                thread.join();
+            }
+        }
+    }
+
+    @Test
+    void a_transfer_ends_when_its_member_has_been_stopped() throws Exception {
+        try (LocalGroup group = startWithN1Leading()) {
+            Predicate<String> stopsTheLeader = id -> {
+                if (id.equals("n2")) {
+                    assertThatCode(() -> group.stop("n1")).doesNotThrowAnyException();
+                }
+                return id.equals("n2");
+            };
+
+            assertThat(group.member("n1").handOver().to(stopsTheLeader)).isTrue();
+        }
+    }
+
+    /** The leader takes a follower for responsive long after it has stopped. */
+    private LocalGroup startWithN1Leading() throws Exception {
+        LocalGroup group = new LocalGroup(root, 3);
+        group.electOnlyN1();
+        group.give("n1", new RaftParts() {
+            @Override
+            public RaftProperties settings(RaftProperties safe) {
+                RaftServerConfigKeys.Rpc.setTimeoutMin(safe, TimeDuration.valueOf(10, TimeUnit.SECONDS));
+                RaftServerConfigKeys.Rpc.setTimeoutMax(safe, TimeDuration.valueOf(20, TimeUnit.SECONDS));
+                return safe;
+            }
+        });
+        for (String id : IDS) {
+            group.start(id);
+        }
+        group.put("before", 1);
+        group.awaitAllApplied();
+        return group;
+    }
+
+    /** Stops n3, and has the request for its election fail before Ratis looks at the result, which is a race otherwise. */
+    private static void withImmediateFailure(LocalGroup group, ThrowingCallable transfer) throws Exception {
+        RaftServer.Division division = group.member("n1").division();
+        await().until(() -> LongStream.of(division.getInfo().getFollowerMatchIndices())
+                .allMatch(index -> index == group.member("n1").logEnd()));
+        group.stop("n3");
+        Field executor = division.getClass().getDeclaredField("serverExecutor");
+        executor.setAccessible(true);
+        Object pool = executor.get(division);
+        executor.set(division, MoreExecutors.newDirectExecutorService());
+        try {
+            assertThatCode(transfer).doesNotThrowAnyException();
+        } finally {
+            executor.set(division, pool);
         }
     }
 

@@ -14,6 +14,7 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.leader.LeaderState;
@@ -34,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Test: {@code VoteGuardIT}.
  *
- * <p>Thread: any; except for {@link #pauseElections}, {@link #useElectionTimeout}, {@link #useStorage} and the peers,
- * under the division's lock.
+ * <p>Thread: any; except for {@link #pauseElections}, {@link #useElectionTimeout}, {@link #useStorage},
+ * {@link #forgetTransfer} and the peers, under the division's lock.
  */
 final class RatisInternals {
     private static final String REASON = "ratis-kv";
@@ -66,6 +67,9 @@ final class RatisInternals {
     private static final Field STAGING = field("server.impl.LeaderStateImpl", "stagingState");
     private static final Method FAIL_STAGING = method(
             "LeaderStateImpl$ConfigurationStagingState", "fail", type("server.impl.LeaderStateImpl$BootStrapProgress"));
+    private static final Field TRANSFERS = field("server.impl.RaftServerImpl", "transferLeadership");
+    private static final Field PENDING_TRANSFER = field("server.impl.TransferLeadership", "pending");
+    private static final Field TRANSFER_REQUEST = field("server.impl.TransferLeadership$PendingRequest", "request");
     private static final Field PEERS = field("util.PeerProxyMap", "peers");
     private static final Field PEERS_LOCK = field("util.PeerProxyMap", "resetLock");
     private static final Field PEER = field("util.PeerProxyMap$PeerAndProxy", "peer");
@@ -131,6 +135,15 @@ final class RatisInternals {
         Object staging = read(STAGING, leader);
         if (staging != null) {
             call(FAIL_STAGING, staging, FAIL_STAGING.getParameterTypes()[0].getEnumConstants()[0]);
+        }
+    }
+
+    /** Makes Ratis forget this transfer of leadership, if it is the pending one. */
+    void forgetTransfer(TransferLeadershipRequest request) {
+        AtomicReference<Object> pending = reference(PENDING_TRANSFER, read(TRANSFERS, division));
+        Object transfer = pending.get();
+        if (transfer != null && request.equals(read(TRANSFER_REQUEST, transfer))) {
+            pending.compareAndSet(transfer, null);
         }
     }
 
