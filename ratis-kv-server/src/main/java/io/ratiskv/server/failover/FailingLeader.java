@@ -63,8 +63,8 @@ public final class FailingLeader {
         Duration storeTime();
 
         /**
-         * Identifies each piece of work that waits only for this leader. Any progress changes its identifier; that of the
-         * next commit is the commit index.
+         * Identifies each piece of work that waits only for this leader. Any progress changes its identifier; that of
+         * the next commit is the commit index.
          */
         Set<Object> ownWork();
 

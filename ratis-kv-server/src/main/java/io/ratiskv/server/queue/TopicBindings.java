@@ -94,7 +94,7 @@ final class TopicBindings {
         return matching(routingKey, _ -> {});
     }
 
-    /** @param work receives the {@linkplain PatternTree.Search#steps steps} of the search, which all members agree on */
+    /** @param work gets the {@linkplain PatternTree.Search#steps steps} of the search, the same on all members */
     List<String> matching(String routingKey, IntConsumer work) {
         return matchingOrAll(routingKey, Integer.MAX_VALUE, work);
     }

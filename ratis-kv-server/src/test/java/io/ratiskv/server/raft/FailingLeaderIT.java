@@ -388,7 +388,7 @@ class FailingLeaderIT {
         return group;
     }
 
-    /** Stops n3, and has the request for its election fail before Ratis looks at the result, which is a race otherwise. */
+    /** Stops n3, and has the request for its election fail before Ratis looks at the result, without a race. */
     private static void withImmediateFailure(LocalGroup group, ThrowingCallable transfer) throws Exception {
         RaftServer.Division division = group.member("n1").division();
         await().until(() -> LongStream.of(division.getInfo().getFollowerMatchIndices())
