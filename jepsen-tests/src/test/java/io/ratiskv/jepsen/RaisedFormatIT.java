@@ -52,12 +52,12 @@ class RaisedFormatIT {
             write(client, "upgraded", past);
             assertThatThrownBy(() -> client.admin().protect(KeyRange.prefix("rejected/")))
                     .isInstanceOf(ProtocolMismatchException.class)
-                    .hasMessageContaining("raft.log-format=9");
+                    .hasMessageContaining("raft.log-format=10");
             Member back = cluster.follower();
             restartAs(cluster, back, ServerCommand.SERVER_MAIN);
             write(client, "one went back", past);
 
-            cluster.members().forEach(member -> member.set("raft.log-format", "9"));
+            cluster.members().forEach(member -> member.set("raft.log-format", "10"));
             restartAll(cluster);
             awaitRaised(cluster, cluster.follower(), client);
             write(client, "raised", past);
@@ -104,7 +104,7 @@ class RaisedFormatIT {
             cluster.awaitServing(member, TIMEOUT);
             return exit == EXIT_OTHER_FORMAT ? Optional.of(exit) : Optional.empty();
         });
-        assertThat(member.process().log()).contains("has format 9, but this build reads formats 2 to 8 only");
+        assertThat(member.process().log()).contains("has format 10, but this build reads formats 2 to 9 only");
     }
 
     private static void write(KvClient client, String what, Map<Long, String> past) {

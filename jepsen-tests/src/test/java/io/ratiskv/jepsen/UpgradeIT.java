@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Upgrades three members from {@code -Dold.build=DIRECTORY}, rolls them back, replaces one, and upgrades them again.
- * Each build leads the other and sends it a snapshot. Clients of both builds run throughout, and no request may fail.
+ * The new log format is activated last. Each build leads the other and sends it a snapshot. Clients of both builds run throughout, and no request may fail.
  */
 @Tag("soak")
 class UpgradeIT {
@@ -38,6 +38,7 @@ class UpgradeIT {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
 
     private static final int LOG_FORMAT = 8;
+    private static final int OWN_LOG_FORMAT = 9;
     private static final int VALUE_BYTES = 1_500;
     private static final int CALLS_PER_SECOND = 200;
     private static final int PUTS_BETWEEN_STEPS = 300;
@@ -109,6 +110,12 @@ class UpgradeIT {
                 wipeAndAwaitSnapshot(cluster, cluster.follower());
                 restartAll(cluster, newCommands, traffic);
 
+                for (Member member : cluster.members()) {
+                    member.set("raft.log-format", Integer.toString(OWN_LOG_FORMAT));
+                    Scenario.restartAs(cluster, member, member.command());
+                    traffic.awaitPuts(PUTS_BETWEEN_STEPS);
+                }
+                RecordedDisks.awaitLogFormat(cluster, OWN_LOG_FORMAT);
                 oldClient.stopAndVerify();
                 traffic.stopAndVerify();
                 cluster.awaitSameState(TIMEOUT);

@@ -31,7 +31,7 @@ public sealed interface WatchItem {
 
     /**
      * All events of one revision, at least one, in the order in which they occurred. The client assembles a large
-     * revision before delivering it, regardless of the watch's window. A revision has at most 100,000 events and 64 MiB
+     * revision before delivering it, regardless of the watch's window. A revision has at most 400,000 events and 96 MiB
      * of previous states.
      */
     record Changes(long revision, List<Event> events) implements WatchItem {}

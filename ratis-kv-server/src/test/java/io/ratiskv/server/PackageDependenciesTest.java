@@ -219,7 +219,7 @@ class PackageDependenciesTest {
             entry("raft.disk", Set.of("consensus", "runtime", "apply", "storage")),
             entry("membership", Set.of("propose", "read", "consensus", "command")),
             entry("backup", Set.of("consensus")),
-            entry("propose", Set.of("config", "consensus", "runtime", "command")),
+            entry("propose", Set.of("config", "consensus", "runtime", "command", "work")),
             entry("read", Set.of("config", "access", "consensus", "runtime", "mvcc", "command")),
             entry("watch", Set.of("config", "access", "consensus", "runtime", "mvcc", "command")),
             entry("quota", Set.of("access", "consensus", "command")),
@@ -228,20 +228,21 @@ class PackageDependenciesTest {
             entry("access", Set.of("command", "mvcc", "storage")),
             entry("tls", Set.of()),
             entry("runtime", Set.of()),
-            entry("apply", Set.of("config", "access", "command", "mvcc", "lease", "queue", "storage")),
+            entry("apply", Set.of("config", "access", "command", "mvcc", "lease", "queue", "storage", "work")),
             entry("deliver", Set.of("consensus", "read", "runtime")),
             entry("reservation", Set.of("mvcc")),
-            entry("queue", Set.of("storage")),
+            entry("queue", Set.of("storage", "work")),
             entry("lease", Set.of("access", "mvcc", "storage")),
             entry("command", Set.of("config", "mvcc")),
-            entry("mvcc", Set.of("storage")),
+            entry("mvcc", Set.of("storage", "work")),
+            entry("work", Set.of()),
             entry("storage", Set.of("runtime")),
             entry("trace", Set.of()),
             entry("config", Set.of()));
 
     /** The replicated state machine, whose results must be the same on every member and in every version. */
     private static final String[] REPLICATED = {
-        below("access"), below("apply"), below("mvcc"), below("lease"), below("queue"), below("command")
+        below("access"), below("apply"), below("mvcc"), below("lease"), below("queue"), below("command"), below("work")
     };
 
     @ArchTest

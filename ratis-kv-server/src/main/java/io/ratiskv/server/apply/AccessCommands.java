@@ -15,6 +15,7 @@ import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.lease.LeaseTable;
 import io.ratiskv.server.queue.QueueTable;
 import io.ratiskv.server.queue.QueueView;
+import io.ratiskv.server.work.EntryWork;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
@@ -157,6 +158,7 @@ final class AccessCommands implements StateFacts {
             return;
         }
         QueueView view = queues.view();
+        queues.work().charge((long) EntryWork.ROW_READ * view.consumerCount());
         for (long consumer : view.consumers()) {
             long owner = leases.ownerOf(view.leaseOfConsumer(consumer));
             String queue = view.queueOfConsumer(consumer);

@@ -7,6 +7,7 @@ import io.ratiskv.protocol.shell.BindCommand;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.queue.OwnedBinding;
 import io.ratiskv.server.queue.QueueTable;
+import io.ratiskv.server.work.EntryWork;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +37,7 @@ final class BindingAccess {
      * withheld from every user who lacks it too.
      */
     AccessResponse keep() {
+        queues.work().charge(EntryWork.ROW_READ * queues.view().bindingCount());
         for (OwnedBinding binding : queues.view().ownedBindings()) {
             long owner = binding.owner();
             if (before.isGone(owner)) {

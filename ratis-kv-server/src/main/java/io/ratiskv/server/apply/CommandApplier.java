@@ -20,6 +20,8 @@ import io.ratiskv.server.mvcc.KeyChange;
 import io.ratiskv.server.mvcc.RangeTooLargeException;
 import io.ratiskv.server.mvcc.WriteTxn;
 import io.ratiskv.server.queue.QueueRefusedException;
+import io.ratiskv.server.work.EntryWork;
+import io.ratiskv.server.work.TooMuchWorkException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -42,11 +44,13 @@ final class CommandApplier {
     private final ReserveCheck reserve;
     private final IdempotencyKeys idempotencyKeys;
     private final IntSupplier storeFormat;
+    private final EntryWork work;
     private long rejected;
 
     /** @param storeFormat includes the entry being applied, so that old entries keep their original effects */
     CommandApplier(Tables tables, IntSupplier storeFormat) {
         this.storeFormat = storeFormat;
+        this.work = tables.work();
         this.sessions = tables.sessions();
         this.leaseTable = tables.leases();
         this.expiringKeys = tables.expiringKeys();
@@ -54,7 +58,7 @@ final class CommandApplier {
         this.reserve = new ReserveCheck(tables, storeFormat);
         this.access = new AccessCommands(tables, storeFormat);
         this.queues = new QueueCommands(tables, this::leaseExists, storeFormat, access::user);
-        this.leases = new LeaseCommands(tables.leases(), access, storeFormat, queues::leaseEnded);
+        this.leases = new LeaseCommands(tables, access, storeFormat, queues::leaseEnded);
         this.fences = new FenceCommands(tables.fences(), access);
     }
 
@@ -77,7 +81,9 @@ final class CommandApplier {
     byte[] apply(Command command, WriteTxn txn, EntryEvents events, long nowMillis) {
         queues.begin(nowMillis);
         access.begin(command);
+        work.beginShare();
         byte[] answer = answer(command, txn, events, nowMillis);
+        work.charge(answer.length);
         events.hash().add(answer);
         queues.handOut(events.hash());
         AccessResponse affected = access.affectedBindings();
@@ -161,6 +167,8 @@ final class CommandApplier {
             return undone(txn, Rejections.of(e));
         } catch (RangeTooLargeException e) {
             return undone(txn, Rejections.of(e));
+        } catch (TooMuchWorkException e) {
+            return undone(txn, Rejections.tooMuchWork());
         }
     }
 
@@ -203,6 +211,7 @@ final class CommandApplier {
             return access.changeTokens(command.getAccess(), events.hash(), nowMillis);
         }
         AccessResponse answer = access.change(command, events.hash(), nowMillis);
+        work.charge((long) EntryWork.ROW_READ * sessions.size());
         sessions.endOfUsers(access::isGone, command.getWriteId().getSessionId()).forEach(events.hash()::add);
         // Their leases last until they expire, as guaranteed, but can no longer be renewed.
         return answer;
@@ -210,6 +219,7 @@ final class CommandApplier {
 
     private byte[] changeKeys(Command command, IdempotencyKeys.@Nullable Use use, WriteTxn txn, EntryEvents events) {
         fences.requireIssued(command, txn.revision());
+        work.beginRefusable();
         byte[] answer = new CommandEvaluator(txn, this::leaseExists, queues, expiringKeys).evaluate(command);
         List<ProtectedRange> seen = List.of();
         if (!fences.isEmpty() || leaseTable.size() > 0) {
@@ -223,6 +233,7 @@ final class CommandApplier {
             // The last check: nothing refuses the command after it.
             use.store(answer);
         }
+        work.beginShare();
         txn.commitCommand(change -> {
             events.changed(change);
             leases.follow(change);
@@ -252,6 +263,7 @@ final class CommandApplier {
     private byte[] undone(WriteTxn txn, Error error) {
         rejected++;
         txn.rollbackCommand();
+        work.beginShare();
         boolean hasReasons = storeFormat.getAsInt() >= LogFormat.ERROR_REASONS;
         return error(
                 hasReasons

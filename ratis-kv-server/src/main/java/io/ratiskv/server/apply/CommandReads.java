@@ -12,6 +12,9 @@ final class CommandReads {
     private CommandReads() {}
 
     static ReadBound bound(int storeFormat) {
+        if (storeFormat >= LogFormat.WORK_BUDGET) {
+            return ReadBound.WORK;
+        }
         return storeFormat >= LogFormat.BOUNDED_APPLY ? ReadBound.ENFORCED : ReadBound.NONE;
     }
 

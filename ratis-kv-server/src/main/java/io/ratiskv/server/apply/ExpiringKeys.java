@@ -14,6 +14,7 @@ import io.ratiskv.server.storage.KeyLayout;
 import io.ratiskv.server.storage.StoreBatch;
 import io.ratiskv.server.storage.StoreCursor;
 import io.ratiskv.server.storage.StoreReader;
+import io.ratiskv.server.work.EntryWork;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -42,7 +43,7 @@ final class ExpiringKeys {
 
     private static final int KEYS_PER_ENTRY_MAX = 10_000;
 
-    /** The key that reaches this size of values is the last of its entry. */
+    /** Below log format 9, the key that reaches this size of values is the last of its entry. */
     private static final long BYTES_PER_ENTRY = 4 * 1024 * 1024;
 
     /**
@@ -120,31 +121,34 @@ final class ExpiringKeys {
     }
 
     /** Deletes due keys in one revision, oldest first, as many as the entry may. Called before its commands. */
-    void expire(List<Command> commands, WriteTxn txn, EntryEvents events) {
+    void expire(List<Command> commands, WriteTxn txn, EntryEvents events, EntryWork work) {
         if (count == 0 || deadlineOf(next) > nowMillis) {
             return;
         }
         int keysLeft = commands.isEmpty()
                 ? KEYS_PER_EMPTY_ENTRY
                 : Math.min(KEYS_PER_ENTRY + ttlsOf(commands), KEYS_PER_ENTRY_MAX);
-        long bytesLeft = BYTES_PER_ENTRY;
+        long bytesLeft = work.isLimited() ? Long.MAX_VALUE : BYTES_PER_ENTRY;
         byte[] end = KeyLayout.row(INDEX_ROW, nowMillis + LOOK_AHEAD_MILLIS);
         List<byte[]> due = new ArrayList<>();
+        work.beginShare();
         try (StoreCursor index = store.cursor(Family.LEASES, next, end)) {
             next = end;
             for (boolean valid = index.seekToFirst(); valid; valid = index.next()) {
                 byte[] row = index.key();
-                if (deadlineOf(row) > nowMillis || keysLeft-- == 0) {
+                if (deadlineOf(row) > nowMillis || keysLeft-- == 0 || !work.hasShare()) {
                     next = row;
                     break;
                 }
+                work.charge(EntryWork.ROW_READ + (long) row.length);
                 due.add(row);
             }
         }
         txn.prefetch(due.stream().map(ExpiringKeys::keyOf).toList());
         txn.beginCommand();
+        work.beginShare();
         for (byte[] row : due) {
-            if (bytesLeft <= 0) {
+            if (bytesLeft <= 0 || !work.hasShare()) {
                 next = row;
                 break;
             }
@@ -160,7 +164,7 @@ final class ExpiringKeys {
 
     /** Rejects the running command if it would exceed {@link #KEYS_MAX}. */
     void requireRoom(WriteTxn txn) {
-        if (count + WriteTxn.EVENTS_MAX <= KEYS_MAX) {
+        if (count + EntryWork.BUDGET / EntryWork.ROW_CHANGED <= KEYS_MAX) {
             return;
         }
         long added = 0;

@@ -13,6 +13,7 @@ import io.ratiskv.server.mvcc.KeyChange;
 import io.ratiskv.server.mvcc.KeyInterval;
 import io.ratiskv.server.mvcc.KeyVersion;
 import io.ratiskv.server.mvcc.WriteTxn;
+import io.ratiskv.server.work.EntryWork;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
@@ -28,6 +29,7 @@ final class LeaseCommands {
     static final int NUMBERED_SINCE = 4;
 
     private final LeaseTable leases;
+    private final EntryWork work;
     private final AccessCommands access;
     private final IntSupplier storeFormat;
     private final LongConsumer ended;
@@ -38,8 +40,9 @@ final class LeaseCommands {
      * @param storeFormat with the entry that is being applied
      * @param ended is given the id of each lease that has ended
      */
-    LeaseCommands(LeaseTable leases, AccessCommands access, IntSupplier storeFormat, LongConsumer ended) {
-        this.leases = leases;
+    LeaseCommands(Tables tables, AccessCommands access, IntSupplier storeFormat, LongConsumer ended) {
+        this.leases = tables.leases();
+        this.work = tables.work();
         this.access = access;
         this.storeFormat = storeFormat;
         this.ended = ended;
@@ -61,6 +64,7 @@ final class LeaseCommands {
 
     LeaseKeepAliveResponse keepAlive(LeaseKeepAliveRequest request, RollingHash hash, long nowMillis) {
         LeaseKeepAliveResponse.Builder response = LeaseKeepAliveResponse.newBuilder();
+        work.charge((long) EntryWork.ROW_READ * request.getIdsCount());
         for (int i = 0; i < request.getIdsCount(); i++) {
             long grant = request.getGrantsCount() == 0 ? LeaseTable.ANY_GRANT : request.getGrants(i);
             long id = request.getIds(i);
@@ -94,10 +98,12 @@ final class LeaseCommands {
     void expire(long nowMillis, WriteTxn txn, EntryEvents events) {
         List<Long> due = leases.due(nowMillis);
         if (!due.isEmpty()) {
-            expired += due.size();
             latenessMillis = nowMillis - leases.nextDeadlineMillis();
         }
-        for (long id : due) {
+        work.beginShare();
+        for (int i = 0; i < due.size() && work.hasShare(); i++) {
+            long id = due.get(i);
+            expired++;
             txn.beginCommand();
             end(id, txn, events);
             events.hash().add(id);

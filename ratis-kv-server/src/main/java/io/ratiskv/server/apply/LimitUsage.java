@@ -50,6 +50,7 @@ public final class LimitUsage {
             put("queues", queues.queuePlaces(), QueueBounds.queuesMax(format));
             put("topics", queues.topicCount(), QueueBounds.TOPICS_MAX);
             put("patterns", queues.patternCount(), QueueBounds.patternsMax(format));
+            put("bindings", queues.bindingCount(), QueueBounds.bindingsMax(format));
             put("messages", queues.messages(), messagesMax);
             put("message_ids", queues.knownIds(), Math.min(messagesMax, QueueBounds.KNOWN_IDS_ON_DISK_MAX));
             List<String> defined = queues.definedTopicsAfter("", QueueBounds.TOPICS_MAX);

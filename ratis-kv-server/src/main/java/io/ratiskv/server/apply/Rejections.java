@@ -10,6 +10,8 @@ import io.ratiskv.server.mvcc.Conflict;
 import io.ratiskv.server.mvcc.FutureRevisionException;
 import io.ratiskv.server.mvcc.RangeTooLargeException;
 import io.ratiskv.server.queue.QueueRefusedException;
+import io.ratiskv.server.work.EntryWork;
+import io.ratiskv.server.work.TooMuchWorkException;
 
 /** Converts the store's refusals into protocol errors. */
 final class Rejections {
@@ -36,6 +38,14 @@ final class Rejections {
                 .setCode(ErrorCode.RESULT_TOO_LARGE)
                 .setLimit(e.limit())
                 .setMessage("nothing was changed: " + e.getMessage() + "; use smaller ranges")
+                .build();
+    }
+
+    static Error tooMuchWork() {
+        return Error.newBuilder()
+                .setCode(ErrorCode.RESULT_TOO_LARGE)
+                .setLimit(EntryWork.BUDGET)
+                .setMessage(TooMuchWorkException.MESSAGE)
                 .build();
     }
 

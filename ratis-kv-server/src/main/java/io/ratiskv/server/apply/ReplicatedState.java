@@ -8,6 +8,7 @@ import io.ratiskv.protocol.SessionListResponse;
 import io.ratiskv.protocol.WriteId;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandBatch;
+import io.ratiskv.server.command.Deferral;
 import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.command.LogPosition;
 import io.ratiskv.server.lease.LeaseTable;
@@ -25,6 +26,7 @@ import io.ratiskv.server.storage.StoreDamage;
 import io.ratiskv.server.storage.StoreException;
 import io.ratiskv.server.storage.StoreStatistics;
 import io.ratiskv.server.storage.UnknownFormatException;
+import io.ratiskv.server.work.EntryWork;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -129,7 +131,7 @@ public final class ReplicatedState implements AutoCloseable {
      * If the process crashes between steps, the entry resumes where it stopped when it is applied again.
      *
      * @return one serialized {@code Response} without request id for each command. Do not modify the arrays, which are
-     *     also stored for retries
+     *     also stored for retries. The last commands may instead have a {@link Deferral}
      * @throws UnknownFormatException if this build does not read the entry's format
      * @throws IllegalArgumentException if the index is not after the applied one; see {@link #isApplied}
      */
@@ -160,7 +162,9 @@ public final class ReplicatedState implements AutoCloseable {
             List<byte[]> answers = LostResponses.of(done);
             HistoryLayout layout = format.layout(batch.getFormat());
             ReadBound readBound = CommandReads.bound(Math.max(format.newest(), batch.getFormat()));
-            WriteTxn txn = mvcc.begin(layout, readBound);
+            EntryWork work = tables.work();
+            work.beginEntry(index, readBound == ReadBound.WORK);
+            WriteTxn txn = mvcc.begin(layout, readBound, work);
             format.raise(txn.batch(), index, batch.getFormat());
             format.begin(txn.batch(), isEmpty(), batch.getWriterReads());
             histories.begin(txn.batch(), batch);
@@ -172,13 +176,15 @@ public final class ReplicatedState implements AutoCloseable {
                 // These changes are written only with the first command, because an entry's progress is counted in
                 // commands.
                 applier.expire(txn, events, now);
-                tables.expiringKeys().expire(batch.getCommandsList(), txn, events);
+                tables.expiringKeys().expire(batch.getCommandsList(), txn, events, work);
                 tables.byteCounters().step(txn, hash);
                 if (txn.revision() > revisionMax) {
                     throw new RevisionLimitException(OptionalInt.empty());
                 }
             }
-            for (int i = done; i < batch.getCommandsCount(); i++) {
+            work.beginCommands(applied.workBeyond());
+            boolean wouldOvertake = batch.getRound() != 0 && batch.getRound() == applied.deferredRound();
+            for (int i = done; i < batch.getCommandsCount() && !wouldOvertake && work.takesCommand(); i++) {
                 hash.add(now);
                 answers.add(applier.apply(batch.getCommands(i), txn, events, now));
                 // One command's growth fits into the heap's reserve, but that of a whole entry may not.
@@ -201,17 +207,22 @@ public final class ReplicatedState implements AutoCloseable {
                                     i + 1,
                                     now,
                                     hash.value(),
-                                    tables.sessions().opened()));
-                    txn = mvcc.begin(layout, readBound);
+                                    tables.sessions().opened(),
+                                    work.ofCommands(),
+                                    0));
+                    txn = mvcc.begin(layout, readBound, work);
                 }
             }
+            int deferred = batch.getCommandsCount() - answers.size();
+            answers.addAll(Deferral.of(deferred));
+            long deferredRound = deferred > 0 || wouldOvertake ? batch.getRound() : 0;
             mvcc.times().sample(txn.batch(), now, txn.revision(), txn.compactRevision());
             mvcc.times().stamp(txn.batch(), revisionBefore + 1, txn.revision(), batch.getWallTimeMs());
             write(
                     txn,
                     events,
                     new Applied(
-                            term, index, 0, now, hash.value(), tables.sessions().opened()));
+                            term, index, 0, now, hash.value(), tables.sessions().opened(), 0, deferredRound));
             return answers;
         } catch (StoreException e) {
             // The next start rebuilds the store if it can, instead of failing at this entry again.
@@ -235,7 +246,15 @@ public final class ReplicatedState implements AutoCloseable {
             write(
                     mvcc.begin(format.layout(format.newest())),
                     new EntryEvents(new RollingHash(applied.hash()), tables),
-                    new Applied(term, index, 0, applied.logTimeMillis(), applied.hash(), applied.sessionsOpened()));
+                    new Applied(
+                            term,
+                            index,
+                            0,
+                            applied.logTimeMillis(),
+                            applied.hash(),
+                            applied.sessionsOpened(),
+                            0,
+                            applied.deferredRound()));
         } finally {
             writer.unlock();
         }

@@ -21,6 +21,7 @@ import io.ratiskv.server.queue.QueueBounds;
 import io.ratiskv.server.queue.QueueSettings;
 import io.ratiskv.server.queue.QueueView;
 import io.ratiskv.server.queue.Unrouted;
+import io.ratiskv.server.work.EntryWork;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntSupplier;
@@ -149,9 +150,24 @@ final class ReserveCheck {
         return tables.access().permissions();
     }
 
-    private record Limit(ErrorCode code, String what, long max) {
+    private final class Limit {
+        private final ErrorCode code;
+        private final String what;
+        private final long max;
+
+        Limit(ErrorCode code, String what, long max) {
+            this.code = code;
+            this.what = what;
+            this.max = max;
+        }
+
         void require(long added, long total, LongSupplier own) {
-            if (added > 0 && Reserve.isReached(max, total + added) && Reserve.excludes(max, own.getAsLong() + added)) {
+            if (added <= 0 || !Reserve.isReached(max, total + added)) {
+                return;
+            }
+            // Counting passes over all of them, and leaves no time for a further command.
+            tables.work().charge(EntryWork.SHARE);
+            if (Reserve.excludes(max, own.getAsLong() + added)) {
                 throw new Rejection(Error.newBuilder()
                         .setCode(code)
                         .setField(what)

@@ -6,6 +6,7 @@ import io.ratiskv.server.lease.LeaseTable;
 import io.ratiskv.server.queue.QueueTable;
 import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreBatch;
+import io.ratiskv.server.work.EntryWork;
 
 /** The replicated tables other than the keys. Most are kept in memory and mirrored in the store. */
 record Tables(
@@ -32,6 +33,10 @@ record Tables(
                 access,
                 IdempotencyKeys.load(store),
                 ByteCounters.load(store, access.permissions().quotas()));
+    }
+
+    EntryWork work() {
+        return queues.work();
     }
 
     /** Returns the approximate heap that the tables take which can grow large. Takes constant time. */

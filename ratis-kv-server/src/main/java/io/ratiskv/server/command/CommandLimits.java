@@ -1,5 +1,6 @@
 package io.ratiskv.server.command;
 
+import io.ratiskv.protocol.Protocol;
 import io.ratiskv.protocol.settings.Settings;
 import io.ratiskv.server.config.LimitsConfig;
 import io.ratiskv.server.config.ServerConfig;
@@ -29,7 +30,7 @@ public record CommandLimits(int keyBytesMax, int valueBytesMax, int txnOperation
                 settings.get(LimitsConfig.MAX_KEY_BYTES),
                 settings.get(LimitsConfig.MAX_REQUEST_BYTES).intValue(),
                 settings.get(LimitsConfig.MAX_TXN_OPERATIONS),
-                4_096);
+                Protocol.COMMIT_OPERATIONS_MAX);
     }
 
     public static CommandLimits defaults() {

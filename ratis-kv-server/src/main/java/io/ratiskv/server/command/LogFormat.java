@@ -22,7 +22,7 @@ public final class LogFormat {
     public static final int WRITTEN_MIN = RaftConfig.LOG_FORMAT_MIN;
 
     /** The newest format that this build reads and writes. */
-    public static final int VERSION = 8;
+    public static final int VERSION = 9;
 
     /**
      * The first format that bounds the work of applying one entry. It also has routing keys, patterns, and more
@@ -70,6 +70,12 @@ public final class LogFormat {
 
     /** Errors have a reason and a subject, also in the stored responses and the state hash. */
     public static final int ERROR_REASONS = 8;
+
+    /**
+     * The first format in which one budget limits the work of an entry, and in which an entry can leave commands and
+     * evictions to later ones. Compared as {@link #BOUNDED_APPLY} is.
+     */
+    public static final int WORK_BUDGET = 9;
 
     private LogFormat() {}
 }

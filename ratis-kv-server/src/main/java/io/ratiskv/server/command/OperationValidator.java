@@ -7,6 +7,7 @@ import io.ratiskv.protocol.DeleteRangeRequest;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.KeyRange;
 import io.ratiskv.protocol.Operation;
+import io.ratiskv.protocol.Protocol;
 import io.ratiskv.protocol.PutRequest;
 import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.SortOrder;
@@ -24,7 +25,7 @@ final class OperationValidator {
      * Transactions inside transactions. Far below the 100 messages at which protobuf refuses to parse: an entry that
      * got into the log must be readable.
      */
-    private static final int TXN_DEPTH_MAX = 16;
+    private static final int TXN_DEPTH_MAX = Protocol.TXN_DEPTH_MAX;
 
     static final int IDEMPOTENCY_KEY_BYTES_MAX = 255;
 

@@ -1,8 +1,7 @@
 package io.ratiskv.server.mvcc;
 
-import static java.util.Objects.requireNonNull;
-
 import io.ratiskv.server.storage.StoreCursor;
+import io.ratiskv.server.work.EntryWork;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,15 +10,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>There are two methods, and both find the same conflict: scan the keys that the commit has read, or compare them
  * with all changes since its read revision. Each method has a budget of its own, and the commit is rejected only if it
- * exceeds both. Both costs are functions of the replicated state; in particular, a change in {@link RecentChanges} is
- * charged as if it were read from history. Members may therefore try the methods in any order and still agree on the
- * outcome.
+ * exceeds both. The order of the attempts and their costs are functions of the replicated state; in particular, a
+ * change in {@link RecentChanges} is charged as if it were read from history. Members therefore agree on the outcome,
+ * and on the entry's work.
  *
  * <p>Thread: the writer.
  */
 final class BoundedReadValidation {
-    /** Scanned keys after which the changes are tried, and changes in memory up to which they are tried first. */
+    /** Revisions up to which the changes are tried first. */
     private static final int FEW = 512;
+
+    /** The work of a first attempt with either method. It is not charged if it fails, or finds the changes. */
+    private static final long TRIAL_WORK = 256 * 1024;
 
     /** Revisions up to which reading the changes from history is likely to be cheaper than a long scan. */
     private static final long RECENT_REVISIONS = 10_000;
@@ -31,9 +33,8 @@ final class BoundedReadValidation {
     private final List<KeyInterval> reads;
     private final long readRevision;
 
-    private boolean changesTried;
-    /** The keys changed since the read revision; null if they were not tried, or exceed their budget. */
-    private @Nullable KeySet changes;
+    private long used;
+    private byte @Nullable [] firstChanged;
 
     /** @param entryChanges changes of this entry, which neither the store nor {@link RecentChanges} holds yet */
     BoundedReadValidation(
@@ -53,38 +54,80 @@ final class BoundedReadValidation {
      * @throws RangeTooLargeException if both methods exceed their budgets
      */
     @Nullable
-    Conflict check(long revision) {
-        byte[] key = firstChanged(revision);
+    Conflict check(long revision, ReadBound bound, EntryWork work) {
+        long age = revision - readRevision;
+        boolean hasRanges = !reads.stream().allMatch(KeyInterval::isSingle);
+        if (hasRanges && age <= FEW && fits(this::byChanges, bound, TRIAL_WORK)) {
+            return conflict();
+        }
+        if (hasRanges && fits(this::byScan, bound, TRIAL_WORK)) {
+            work.chargeEntry(used);
+            return conflict();
+        }
+        long workMax = bound == ReadBound.WORK ? work.budget() : Long.MAX_VALUE;
+        if (hasRanges && age <= RECENT_REVISIONS && fitsCharged(this::byChanges, bound, workMax, work)) {
+            return conflict();
+        }
+        try {
+            attempt(this::byScan, bound, workMax);
+            work.chargeEntry(used);
+        } catch (RangeTooLargeException tooLarge) {
+            work.chargeEntry(Math.min(used, workMax));
+            if ((hasRanges && age <= RECENT_REVISIONS) || !fitsCharged(this::byChanges, bound, workMax, work)) {
+                throw tooLarge;
+            }
+        }
+        return conflict();
+    }
+
+    private @Nullable Conflict conflict() {
+        byte[] key = firstChanged;
         return key == null ? null : new Conflict(key, modRevision(key));
     }
 
-    private byte @Nullable [] firstChanged(long revision) {
-        boolean inMemory = readRevision >= recent.since();
-        boolean fewChanges = inMemory && recent.countSince(readRevision) + entryChanges.size() <= FEW;
-        if (fewChanges && !reads.stream().allMatch(KeyInterval::isSingle) && changesFit()) {
-            return byChanges();
-        }
+    /** Finds the first key of the reads that has changed. */
+    private interface Method {
+        byte @Nullable [] firstChanged(WorkBudget budget);
+    }
+
+    private boolean fitsCharged(Method method, ReadBound bound, long workMax, EntryWork work) {
+        boolean fits = fits(method, bound, workMax);
+        // Members pass the limit at different rows.
+        work.chargeEntry(Math.min(used, workMax));
+        return fits;
+    }
+
+    private boolean fits(Method method, ReadBound bound, long workMax) {
         try {
-            return byScan(inMemory || revision - readRevision <= RECENT_REVISIONS);
+            attempt(method, bound, workMax);
+            return true;
         } catch (RangeTooLargeException tooLarge) {
-            if (!changesFit()) {
-                throw tooLarge;
-            }
-            return byChanges();
+            return false; // Another attempt decides.
         }
     }
 
-    private byte @Nullable [] byScan(boolean preferChanges) {
-        WorkBudget budget = budget();
-        long scanned = 0;
+    private void attempt(Method method, ReadBound bound, long workMax) {
+        used = 0;
+        firstChanged = method.firstChanged(WorkBudget.ofCommand(bound, work -> {
+            used += work;
+            if (used > workMax) {
+                throw new RangeTooLargeException("work of validating the reads", workMax);
+            }
+        }));
+    }
+
+    private byte @Nullable [] byScan(WorkBudget budget) {
         for (KeyInterval read : reads) {
             if (read.isSingle()) {
-                if (modRevision(read.from()) > readRevision) {
+                budget.lookUp();
+                KeyVersion newest = overlay.lookUp(read.from()).current();
+                if (newest != null && newest.modRevision() > readRevision) {
                     return read.from();
                 }
-                budget.read(KeyVersion.readBytes(overlay.pendingKey(read.from()).current()));
+                budget.read(KeyVersion.readBytes(newest));
                 continue;
             }
+            budget.beginScan();
             try (VersionScanner scanner =
                     new VersionScanner(mvcc, read, readRevision, overlay, true).chargedTo(budget)) {
                 while (scanner.next()) {
@@ -95,17 +138,14 @@ final class BoundedReadValidation {
                     if (!newest.isTombstone()) {
                         budget.visit();
                     }
-                    if (++scanned > FEW && preferChanges && changesFit()) {
-                        return byChanges();
-                    }
                 }
             }
         }
         return null;
     }
 
-    private byte @Nullable [] byChanges() {
-        KeySet keys = requireNonNull(changes, "the changes fit their budget");
+    private byte @Nullable [] byChanges(WorkBudget budget) {
+        KeySet keys = readChanges(budget);
         for (KeyInterval read : reads) {
             byte[] key = keys.smallestIn(read);
             if (key != null) {
@@ -115,28 +155,18 @@ final class BoundedReadValidation {
         return null;
     }
 
-    private boolean changesFit() {
-        if (!changesTried) {
-            changesTried = true;
-            try {
-                changes = readChanges(budget());
-            } catch (RangeTooLargeException tooLarge) {
-                return false; // The scan decides.
-            }
-        }
-        return changes != null;
-    }
-
     private KeySet readChanges(WorkBudget budget) {
         KeySet keys = new KeySet();
         long inMemoryAfter = recent.since();
-        budget.read(recent.addSince(Math.max(readRevision, inMemoryAfter), keys));
+        long after = Math.max(readRevision, inMemoryAfter);
+        for (long left = recent.countSince(after); left > 0; left--) {
+            budget.visit();
+        }
+        budget.read(recent.addSince(after, keys));
         for (int i = entryChanges.size() - 1; i >= 0 && entryChanges.revision(i) > readRevision; i--) {
+            budget.visit();
             budget.read(entryChanges.readBytes(i));
             keys.add(entryChanges.key(i));
-        }
-        for (int i = 0; i < keys.size(); i++) {
-            budget.visit();
         }
         if (readRevision < inMemoryAfter) {
             readHistory(inMemoryAfter, keys, budget);
@@ -157,11 +187,7 @@ final class BoundedReadValidation {
     }
 
     private long modRevision(byte[] key) {
-        KeyVersion newest = overlay.pendingKey(key).current();
+        KeyVersion newest = overlay.lookUp(key).current();
         return newest == null ? 0 : newest.modRevision();
-    }
-
-    private static WorkBudget budget() {
-        return new WorkBudget(WriteTxn.VISITS_MAX, 0, WriteTxn.READ_BYTES_MAX);
     }
 }

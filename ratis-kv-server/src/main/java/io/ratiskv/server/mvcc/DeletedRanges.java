@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ranges that the current entry has deleted and not written to since. Scans skip them, so that many operations over
+ * The ranges that the current entry has emptied and not written to since. Scans skip them, so that many operations over
  * one deleted range read its rows once. The ranges are disjoint, and change no result.
  *
  * <p>Thread: that of the {@link WriteTxn}.

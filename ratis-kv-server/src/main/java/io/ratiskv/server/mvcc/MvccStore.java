@@ -8,6 +8,7 @@ import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreBatch;
 import io.ratiskv.server.storage.StoreCursor;
 import io.ratiskv.server.storage.StoreReader;
+import io.ratiskv.server.work.EntryWork;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
@@ -130,13 +131,13 @@ public final class MvccStore {
      *
      * @param layout where this entry has superseded states go; {@link HistoryLayout#MOVED} never comes after the other
      */
-    public WriteTxn begin(HistoryLayout layout, ReadBound readBound) {
-        return new WriteTxn(this, counters, layout, readBound);
+    public WriteTxn begin(HistoryLayout layout, ReadBound readBound, EntryWork work) {
+        return new WriteTxn(this, counters, layout, readBound, work);
     }
 
     /** As above, without a bound on the bytes that commands read. */
     public WriteTxn begin(HistoryLayout layout) {
-        return begin(layout, ReadBound.NONE);
+        return begin(layout, ReadBound.NONE, new EntryWork());
     }
 
     /**

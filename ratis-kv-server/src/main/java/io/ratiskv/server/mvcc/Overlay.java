@@ -28,6 +28,27 @@ final class Overlay {
         return pending;
     }
 
+    /** Like {@link #pendingKey(byte[])}, for a read. A key that does not exist gets no cell for scans to step over. */
+    PendingKey lookUp(byte[] key) {
+        PendingKey pending = pendingKeys.get(key);
+        if (pending == null) {
+            pending = new PendingKey(key, mvcc.newest(key));
+            if (pending.alive() != null) {
+                pendingKeys.put(key, pending);
+                loadedBytes += KeyVersion.readBytes(pending.found());
+            }
+        }
+        return pending;
+    }
+
+    /** Undoes the running command's change, and frees the cell unless an earlier command has changed the key. */
+    void restore(PendingKey pending) {
+        pending.restore();
+        if (!pending.isDirty()) {
+            pendingKeys.remove(pending.key());
+        }
+    }
+
     /** The cell of a key whose state in the store the caller has just read. */
     PendingKey pendingKey(KeyVersion found) {
         return pendingKeys.computeIfAbsent(found.key(), key -> new PendingKey(key, found));

@@ -118,7 +118,7 @@ final class ReadValidation {
     }
 
     private long modRevision(byte[] key) {
-        KeyVersion newest = overlay.pendingKey(key).current();
+        KeyVersion newest = overlay.lookUp(key).current();
         return newest == null ? 0 : newest.modRevision();
     }
 

@@ -19,6 +19,9 @@ final class VersionScanner implements AutoCloseable {
      */
     private static final int TOMBSTONE_PAUSE_BYTES = 4 * 1024;
 
+    /** After this many deleted keys of the current entry in a row, their range is recorded, so that scans skip it. */
+    private static final int RECORDED_RUN_MIN = 4;
+
     private final KeyInterval interval;
     private final long revision;
     private final @Nullable Overlay overlay;
@@ -39,6 +42,11 @@ final class VersionScanner implements AutoCloseable {
     private byte[] key = RowCodec.NOTHING;
     /** Where the scan of the overlay continues, if not with the next key. */
     private byte @Nullable [] overlayFurther;
+
+    /** The first of the overlay's deleted keys that the scan has passed since the last existing key. */
+    private byte[] runFrom = RowCodec.NOTHING;
+
+    private int runKeys;
 
     private long steps;
     private long stepsMax = Long.MAX_VALUE;
@@ -69,7 +77,7 @@ final class VersionScanner implements AutoCloseable {
         this.tombstones = tombstones;
         this.descending = false;
         this.latest = new LatestCursor(mvcc, mvcc.store(), interval, Math.min(revision, mvcc.revision()), false);
-        this.history = new History(mvcc.store(), this::read);
+        this.history = new History(mvcc.store(), this::readHistory);
     }
 
     /** Whether it returns the keys in the order that the query asks for, so that they need not be sorted. */
@@ -108,10 +116,23 @@ final class VersionScanner implements AutoCloseable {
         while (!isPaused() && advance()) {
             steps++;
             if (!skipsDeletedRange() && settle()) {
+                endRun(key);
                 return true;
             }
+            if (pendingTaken && runKeys++ == 0) {
+                runFrom = key;
+            }
         }
+        endRun(key);
         return false;
+    }
+
+    /** Deleted keys cannot be charged, because members discard them at different times. */
+    private void endRun(byte[] end) {
+        if (runKeys >= RECORDED_RUN_MIN && overlay != null && revision == NEWEST) {
+            overlay.deleted().add(KeyInterval.of(runFrom, end));
+        }
+        runKeys = 0;
     }
 
     byte[] key() {
@@ -182,6 +203,13 @@ final class VersionScanner implements AutoCloseable {
         overlayFurther = end;
         storeTaken = true;
         return true;
+    }
+
+    private void readHistory(long bytes) {
+        if (budget != null) {
+            budget.lookUp();
+        }
+        read(bytes);
     }
 
     private void read(long bytes) {

@@ -5,6 +5,7 @@ import io.ratiskv.server.storage.Family;
 import io.ratiskv.server.storage.KeyLayout;
 import io.ratiskv.server.storage.Prefetcher;
 import io.ratiskv.server.storage.StoreBatch;
+import io.ratiskv.server.work.EntryWork;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,16 +22,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: the writer.
  */
 public final class WriteTxn {
-    /** The maximum number of existing keys that one command may visit in ranges. About a second of work. */
+    /** Below log format 9, the maximum number of existing keys that one command may visit in ranges. */
     public static final long VISITS_MAX = 1_000_000;
 
     /** The maximum size of one command's response, in bytes. */
     public static final long ANSWER_BYTES_MAX = 8 * 1024 * 1024;
 
-    /** The maximum number of keys that one command may delete or put. */
+    /** Below log format 9, the maximum number of keys that one command may delete or put. */
     public static final int EVENTS_MAX = 100_000;
 
-    /** The maximum bytes of superseded states that one command may move into history. */
+    /** Below log format 9, the maximum bytes of superseded states that one command may move into history. */
     public static final long MOVED_BYTES_MAX = 64 * 1024 * 1024;
 
     /**
@@ -61,17 +62,17 @@ public final class WriteTxn {
     private Counters counters;
     private final ReadBound readBound;
     private final WorkBudget budget;
+    private final EntryWork work;
     private long commands;
     private long movedBytes;
     private long rowBytes;
     private long changedBytes;
 
-    WriteTxn(MvccStore mvcc, Counters counters, HistoryLayout layout, ReadBound readBound) {
+    WriteTxn(MvccStore mvcc, Counters counters, HistoryLayout layout, ReadBound readBound, EntryWork work) {
         this.mvcc = mvcc;
         this.readBound = readBound;
-        this.budget = new WorkBudget(
-                VISITS_MAX, ANSWER_BYTES_MAX, readBound == ReadBound.NONE ? Long.MAX_VALUE : READ_BYTES_MAX);
-
+        this.work = work;
+        this.budget = WorkBudget.ofCommand(readBound, work::charge);
         this.counters = counters;
         this.layout = layout;
         this.batch = mvcc.store().newBatch();
@@ -111,7 +112,8 @@ public final class WriteTxn {
 
     /** The key's newest state, what the running command did included; null if it does not exist. */
     public @Nullable KeyVersion get(byte[] key) {
-        PendingKey pending = overlay.pendingKey(key);
+        budget.lookUp();
+        PendingKey pending = overlay.lookUp(key);
         // The state stays in the overlay, so a command is charged for it once.
         if (pending.read(commands)) {
             budget.read(KeyVersion.readBytes(pending.current()));
@@ -160,9 +162,10 @@ public final class WriteTxn {
     /** Deletes every key of the interval. Returns the states before, in order of the keys. */
     public List<KeyVersion> deleteRange(KeyInterval interval) {
         if (interval.isSingle()) {
-            PendingKey pending = overlay.pendingKey(interval.from());
+            PendingKey pending = overlay.lookUp(interval.from());
             KeyVersion previous = pending.alive();
             if (previous == null) {
+                budget.lookUp();
                 return List.of();
             }
             change(pending, RowCodec.tombstone(pending.key(), nextRevision()));
@@ -171,7 +174,7 @@ public final class WriteTxn {
         List<KeyVersion> deleted = new ArrayList<>();
         try (VersionScanner scanner = scan(interval, NEWEST)) {
             while (scanner.next()) {
-                budget.visit();
+                budget.visitToDelete();
                 KeyVersion found = scanner.get();
                 deleted.add(found);
                 change(overlay.pendingKey(found), RowCodec.tombstone(found.key(), nextRevision()));
@@ -206,6 +209,7 @@ public final class WriteTxn {
 
     /** A walk over the keys that exist, to be closed. */
     VersionScanner scan(KeyInterval interval, long revision) {
+        budget.beginScan();
         return new VersionScanner(mvcc, interval, revision, overlay, false);
     }
 
@@ -255,9 +259,10 @@ public final class WriteTxn {
         if (readRevision < compactRevision()) {
             throw new CompactedException(compactRevision());
         }
-        return readBound == ReadBound.ENFORCED
-                ? new BoundedReadValidation(mvcc, overlay, changed, reads, readRevision).check(revision())
-                : validation.check(reads, readRevision, counters, budget, visitsAfter);
+        return readBound == ReadBound.NONE
+                ? validation.check(reads, readRevision, counters, budget, visitsAfter)
+                : new BoundedReadValidation(mvcc, overlay, changed, reads, readRevision)
+                        .check(revision(), readBound, work);
     }
 
     /** Forgets, from now on, what is superseded at a revision between the compact and the newest one. */
@@ -289,7 +294,7 @@ public final class WriteTxn {
         int events = 0;
         for (PendingKey pending : touched) {
             if (!pending.isChanged()) {
-                pending.restore();
+                overlay.restore(pending);
                 continue;
             }
             if (layout == HistoryLayout.WITH_CHANGES) {
@@ -339,9 +344,7 @@ public final class WriteTxn {
 
     /** The running command is refused: nothing of it remains. */
     public void rollbackCommand() {
-        for (PendingKey pending : touched) {
-            pending.restore();
-        }
+        touched.forEach(overlay::restore);
         touched.clear();
         overlay.deleted().clear();
     }
@@ -398,14 +401,21 @@ public final class WriteTxn {
     private void change(PendingKey pending, KeyVersion next) {
         KeyVersion previous = pending.current();
         if (!pending.change(next, nextRevision())) {
+            work.charge(EntryWork.ROW_READ + (long) next.row().length);
             return;
         }
         touched.add(pending);
         // Tombstones do not count: members free them at different times, and must agree on what is too much.
-        movedBytes += previous == null || previous.isTombstone() ? 0 : previous.row().length;
+        long superseded = previous == null || previous.isTombstone() ? 0 : previous.row().length;
+        movedBytes += superseded;
+        work.charge(
+                EntryWork.ROW_CHANGED + (long) COPIES * pending.key().length + 2 * (superseded + next.row().length));
         changedBytes += CHANGE_BYTES + pending.key().length + (previous == null ? 0 : previous.row().length);
         if (changedBytes > CHANGED_BYTES_RESERVED) {
             mvcc.leaveRoomForEntry(COPIES * (changedBytes - CHANGED_BYTES_RESERVED));
+        }
+        if (readBound == ReadBound.WORK) {
+            return;
         }
         if (touched.size() > EVENTS_MAX) {
             throw new RangeTooLargeException("keys changed", EVENTS_MAX);

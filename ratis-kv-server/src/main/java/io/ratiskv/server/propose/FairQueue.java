@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,6 +50,10 @@ final class FairQueue {
     private long pendingCost;
     private long heavyCostInFlight;
     private int unstoredInFlight;
+    private int suspectsInFlight;
+
+    /** Grows like a slow start, so that deferred writes are neither proposed again and again, nor one at a time. */
+    private int suspectsMax = 1;
 
     void add(PendingWrite write) {
         Flow flow = flows.computeIfAbsent(write.client, client -> new Flow());
@@ -59,8 +64,36 @@ final class FairQueue {
         }
     }
 
+    /**
+     * Returns writes in flight that an entry has deferred to their places among the waiting writes of their clients.
+     *
+     * @param executed the other writes of that entry
+     */
+    void defer(List<PendingWrite> writes, List<PendingWrite> executed) {
+        Object last = executed.isEmpty() ? null : executed.getLast().client;
+        writes.forEach(this::release);
+        suspectsMax = 1;
+        Map<Flow, List<PendingWrite>> byFlow = new LinkedHashMap<>();
+        for (PendingWrite write : writes) {
+            write.deferrals++;
+            write.isSuspect |= write.hasUnknownWork() || (write.client.equals(last) && !write.renews);
+            Flow flow = flows.computeIfAbsent(write.client, client -> new Flow());
+            byFlow.computeIfAbsent(flow, any -> new ArrayList<>(flow.waiting)).add(write);
+            count(flow, write.cost, write.cost);
+        }
+        turns.removeIf(byFlow::containsKey);
+        byFlow.forEach((flow, all) -> {
+            all.sort(Comparator.comparingLong(write -> write.sequence));
+            flow.waiting.clear();
+            flow.waiting.addAll(all);
+            schedule(flow, virtualTime);
+        });
+    }
+
     private void schedule(Flow flow, long after) {
-        flow.due = after + flow.waiting.element().cost;
+        PendingWrite first = flow.waiting.element();
+        // A deferred write has had its turn, and precedes all others: the further, the more often it was deferred.
+        flow.due = first.deferrals == 0 ? after + first.cost : -first.deferrals - (first.isSuspect ? 0L : 1L);
         flow.ticket = tickets++;
         turns.add(flow);
     }
@@ -80,6 +113,7 @@ final class FairQueue {
             PendingWrite write = flow.waiting.element();
             boolean heavy = flow.pendingCost > LIGHT_COST_MAX;
             if ((heavy && heavyCostInFlight >= limit)
+                    || (write.isSuspect && suspectsInFlight >= suspectsMax)
                     || (write.returnsUnstored && unstoredInFlight >= UNSTORED_MAX)
                     || (write.deletesRange && flow.rangeDeletes >= flow.rangeDeletesMax)) {
                 passedOver.add(turns.remove());
@@ -92,6 +126,7 @@ final class FairQueue {
             flow.waiting.remove();
             count(flow, -write.cost, 0);
             write.heavy = heavy;
+            suspectsInFlight += write.isSuspect ? 1 : 0;
             unstoredInFlight += write.returnsUnstored ? 1 : 0;
             heavyCostInFlight += heavy ? write.cost : 0;
             flow.rangeDeletes += write.deletesRange ? 1 : 0;
@@ -108,6 +143,10 @@ final class FairQueue {
     void release(PendingWrite write) {
         Flow flow = Objects.requireNonNull(flows.get(write.client));
         count(flow, 0, -write.cost);
+        if (write.isSuspect) {
+            suspectsInFlight--;
+            suspectsMax++;
+        }
         unstoredInFlight -= write.returnsUnstored ? 1 : 0;
         heavyCostInFlight -= write.heavy ? write.cost : 0;
         if (write.deletesRange) {

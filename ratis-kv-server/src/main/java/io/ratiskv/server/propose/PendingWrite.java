@@ -6,11 +6,14 @@ import io.ratiskv.protocol.QueueRequest;
 import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.Renewals;
 import io.ratiskv.protocol.SendRequest;
+import io.ratiskv.protocol.SortOrder;
+import io.ratiskv.protocol.SortTarget;
 import io.ratiskv.protocol.TxnRequest;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.consensus.Admission;
 import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.consensus.RequestOrigin;
+import io.ratiskv.server.work.EntryWork;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.ToIntFunction;
@@ -29,10 +32,25 @@ final class PendingWrite {
     /** A transaction that scans a range counts as this many more operations. {@link DrainRate} corrects the guess. */
     private static final int SCAN_OPERATIONS = 24;
 
+    /** More than this cannot fit into an entry's budget, whatever the state is. */
+    static final int OPERATIONS_MAX = (int) (EntryWork.BUDGET / EntryWork.ROW_CHANGED);
+
     final Object client;
     final boolean renews;
     /** Estimates the work of replicating and applying it. */
     final long cost;
+
+    /** Its operations, with each copy of a message as one. Counting stops soon after {@link #OPERATIONS_MAX}. */
+    final int operations;
+
+    /** Its place in the order of arrival. */
+    long sequence;
+
+    /** How often entries have deferred it. It keeps its reservation meanwhile. */
+    int deferrals;
+
+    /** Whether it was deferred, and may need as much work as the write that used up that entry's share. */
+    boolean isSuspect;
 
     /** Whether it removes an unknown number of keys or messages. */
     boolean deletesRange;
@@ -77,7 +95,7 @@ final class PendingWrite {
                 || queue.hasRedrive()
                 || queue.getForce()
                 || !command.getDeleteRange().getRangeEnd().isEmpty();
-        int operations =
+        this.operations =
                 inspect(command.getTxn(), copies) + inspect(command.getCommit().getWritesList(), copies);
         returnsUnstored |=
                 command.getPut().getPrevKv() || command.getDeleteRange().getPrevKv();
@@ -96,10 +114,17 @@ final class PendingWrite {
     private int inspect(List<Operation> operations, ToIntFunction<SendRequest> copies) {
         int count = 0;
         for (Operation operation : operations) {
+            if (count > OPERATIONS_MAX) {
+                break;
+            }
             deletesRange |= !operation.getDeleteRange().getRangeEnd().isEmpty();
             RangeRequest range = operation.getRange();
             scans |= !range.getRangeEnd().isEmpty()
-                    && (range.getLimit() == 0 || range.getWantCount() || range.getCountOnly());
+                    && (range.getLimit() == 0
+                            || range.getWantCount()
+                            || range.getCountOnly()
+                            || range.getSortTarget() != SortTarget.KEY
+                            || range.getSortOrder() == SortOrder.DESCEND);
             returnsUnstored |= operation.hasRange()
                     || operation.getPut().getPrevKv()
                     || operation.getDeleteRange().getPrevKv();
@@ -108,6 +133,17 @@ final class PendingWrite {
                     : operation.hasSend() ? copies.applyAsInt(operation.getSend()) : 1;
         }
         return count;
+    }
+
+    /** Whether the request does not show how many rows it touches. */
+    boolean hasUnknownWork() {
+        return deletesRange || scans;
+    }
+
+    void releaseReservation() {
+        Admission.Granted granted = reservation;
+        reservation = Admission.Granted.FREE;
+        granted.release().run();
     }
 
     /** Nanosecond clocks wrap: only differences compare. */

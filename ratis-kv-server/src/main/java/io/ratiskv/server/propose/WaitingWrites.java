@@ -23,6 +23,7 @@ final class WaitingWrites {
     private int pendingCommands;
     private long waitingBytes;
     private int waitingCommands;
+    private long arrivals;
     private boolean heldBack;
     /** The last batch had no room for a write beside its renewals, so the next one has none of them. */
     private boolean crowdedOut;
@@ -41,6 +42,7 @@ final class WaitingWrites {
                 || pendingBytes + write.bytes > bytesMax + bytesMax / RESERVE_PART * reserves) {
             return false;
         }
+        write.sequence = arrivals++;
         pendingCommands++;
         pendingBytes += write.bytes;
         waitingCommands++;
@@ -110,6 +112,7 @@ final class WaitingWrites {
         for (PendingWrite w : removed) {
             waitingBytes -= w.bytes;
             pendingBytes -= w.bytes;
+            w.releaseReservation();
         }
         waitingCommands -= removed.size();
         pendingCommands -= removed.size();
@@ -129,7 +132,17 @@ final class WaitingWrites {
         for (PendingWrite w : writes) {
             pendingBytes -= w.bytes;
             queueOf(w).release(w);
+            w.releaseReservation();
         }
+        heldBack = false;
+    }
+
+    /** See {@link FairQueue#defer}. The writes stay pending, and keep their reservations. */
+    synchronized void defer(List<PendingWrite> deferred, List<PendingWrite> executed) {
+        waitingCommands += deferred.size();
+        deferred.forEach(w -> waitingBytes += w.bytes);
+        renewals.defer(deferred.stream().filter(w -> w.renews).toList(), executed);
+        others.defer(deferred.stream().filter(w -> !w.renews).toList(), executed);
         heldBack = false;
     }
 

@@ -3,6 +3,8 @@ package io.ratiskv.server.propose;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandBatch;
+import io.ratiskv.server.command.Deferral;
+import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.consensus.Admission;
 import io.ratiskv.server.consensus.LogClock;
 import io.ratiskv.server.consensus.LogStatus;
@@ -32,6 +34,9 @@ import org.slf4j.LoggerFactory;
  * ({@link BatchLimits.Pipelining}), or when the leader is only waiting for the network ({@link EntryPacing}). After an
  * entry with several writes has completed, the next one waits briefly for further writes from the same callers
  * ({@link GroupCommitDelay}), and writes that arrive in pairs share an entry ({@link PairedWrites}).
+ *
+ * <p>An entry that runs out of budget {@linkplain Deferral defers} its remaining writes, and so do the entries behind it,
+ * which have the same <em>round</em>. When all of them have settled, the next round proposes these writes again.
  *
  * <p>Every submitted write completes exactly once: with its response, as not applied, or with an unknown outcome if its
  * deadline expired or leadership was lost after it was proposed.
@@ -65,6 +70,9 @@ public final class WriteBatcher implements AutoCloseable {
     // A pending request for the next batch, whatever it contains; null if there is none.
     private final AtomicReference<@Nullable CompletableFuture<Boolean>> timeToPass = new AtomicReference<>();
     private volatile boolean closed;
+    private volatile boolean roundHasEnded;
+    // Only used on the propose thread.
+    private long round = 1;
 
     /**
      * @param nanoTime the clock of the deadlines given to {@link #submit}
@@ -220,7 +228,14 @@ public final class WriteBatcher implements AutoCloseable {
             shutDown();
             return;
         }
-        while (window.hasCapacity() && worthAnEntry()) {
+        if (roundHasEnded) {
+            if (!window.isIdle()) {
+                return; // Each entry that settles wakes the batcher.
+            }
+            roundHasEnded = false;
+            round++;
+        }
+        while (!roundHasEnded && window.hasCapacity() && worthAnEntry()) {
             LogStatus status = log.status();
             if (!status.isLeader()) {
                 refuseAllWaiting(Refusal.notLeader(status, limits.retryAfter()));
@@ -247,6 +262,10 @@ public final class WriteBatcher implements AutoCloseable {
     private List<PendingWrite> admitted(List<PendingWrite> polled) {
         List<PendingWrite> admitted = new ArrayList<>(polled.size());
         for (PendingWrite write : polled) {
+            if (write.deferrals > 0) {
+                admitted.add(write);
+                continue;
+            }
             Admission decision = write.lacksResponseMemory()
                     ? new Admission.Refused(
                             Refusal.overloaded("too many responses are pending on this member", 0, limits.retryAfter()))
@@ -325,10 +344,11 @@ public final class WriteBatcher implements AutoCloseable {
         CompletableFuture<Boolean> time = timeToPass.getAndSet(null);
         proposed(status, flight).whenComplete((answers, failure) -> {
             long now = nanoTime.getAsLong();
-            if (!batch.isEmpty()) {
-                intake.settled(batch, begun, now, full, pacing.networkNanos());
+            List<PendingWrite> executed = defer(batch, answers);
+            if (!executed.isEmpty()) {
+                intake.settled(executed, begun, now, full, pacing.networkNanos());
             }
-            settle(flight, answers, failure);
+            settle(flight, executed, answers, failure);
             if (time != null) {
                 time.complete(failure == null);
             }
@@ -358,21 +378,40 @@ public final class WriteBatcher implements AutoCloseable {
             format = Math.max(format, gate.neededBy(w.command));
         }
         return entry.setFormat(format)
+                .setRound(gate.newest() >= LogFormat.WORK_BUDGET ? round : 0)
                 .setWriterReads(gate.known())
                 .setHistoryId(facts.historyId().get())
                 .build();
     }
 
-    private void settle(InFlightWindow.Flight flight, @Nullable List<byte[]> answers, @Nullable Throwable failure) {
+    /** Queues the deferred writes of an entry again, before it leaves the window. Returns the others. */
+    private List<PendingWrite> defer(List<PendingWrite> batch, @Nullable List<byte[]> answers) {
+        int count = batch.size();
+        while (count > 0 && answers != null && answers.size() == batch.size() && Deferral.is(answers.get(count - 1))) {
+            count--;
+        }
+        if (count == batch.size()) {
+            return batch;
+        }
+        roundHasEnded = true;
+        waiting.defer(batch.subList(count, batch.size()), batch.subList(0, count));
+        WriteDeadlines.setAlarm(batch, alarm);
+        return batch.subList(0, count);
+    }
+
+    private void settle(
+            InFlightWindow.Flight flight,
+            List<PendingWrite> executed,
+            @Nullable List<byte[]> answers,
+            @Nullable Throwable failure) {
         if (!window.close(flight)) {
             return;
         }
-        waiting.release(flight.writes);
-        // Not when a write's deadline passes: its entry is still applied.
-        flight.writes.forEach(write -> write.reservation.release().run());
-        if (!flight.writes.isEmpty()) {
+        // With their reservations, which a passed deadline does not release: the entry is still applied.
+        waiting.release(executed);
+        if (!executed.isEmpty()) {
             delayNextEntry(flight, failure);
-            complete(flight.writes, answers, failure);
+            complete(executed, answers, flight.writes.size(), failure);
             idleCommit.settled(failure == null, nanoTime.getAsLong());
         }
         observer.settled(flight.settled(nanoTime.getAsLong(), failure == null));
@@ -387,7 +426,7 @@ public final class WriteBatcher implements AutoCloseable {
         long now = nanoTime.getAsLong();
         // The most that a write can lose by missing an entry, and therefore the most that waiting for it can gain.
         long missed = Math.min(flight.ageNanos(now), pacing.intervalNanos());
-        int answered = failure == null && !window.hasWrites() ? flight.writes.size() : 0;
+        int answered = failure == null && !window.hasWrites() && !roundHasEnded ? flight.writes.size() : 0;
         Duration delay = groupCommitDelay.answered(answered, waiting.size(), missed, now);
         if (failure == null) {
             pairs.settled(missed);
@@ -407,8 +446,9 @@ public final class WriteBatcher implements AutoCloseable {
         }
     }
 
-    private void complete(List<PendingWrite> writes, @Nullable List<byte[]> answers, @Nullable Throwable failure) {
-        if (answers != null && answers.size() == writes.size()) {
+    private void complete(
+            List<PendingWrite> writes, @Nullable List<byte[]> answers, int commands, @Nullable Throwable failure) {
+        if (answers != null && answers.size() == commands) {
             for (int i = 0; i < writes.size(); i++) {
                 writes.get(i).answer(answers.get(i));
             }
@@ -418,10 +458,7 @@ public final class WriteBatcher implements AutoCloseable {
         if (failure != null) {
             refusal = Refusal.ofFailure(failure, log.status(), limits.retryAfter());
         } else {
-            LOG.error(
-                    "An entry of {} commands returned {} responses",
-                    writes.size(),
-                    answers == null ? 0 : answers.size());
+            LOG.error("An entry of {} commands returned {} responses", commands, answers == null ? 0 : answers.size());
             refusal = Refusal.of(ErrorCode.OUTCOME_UNKNOWN, "the entry was applied, but its responses were lost");
         }
         writes.forEach(w -> w.refuse(refusal));

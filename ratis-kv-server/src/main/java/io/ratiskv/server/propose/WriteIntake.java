@@ -1,6 +1,8 @@
 package io.ratiskv.server.propose;
 
 import io.ratiskv.server.consensus.Refusal;
+import io.ratiskv.server.work.EntryWork;
+import io.ratiskv.server.work.TooMuchWorkException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +51,10 @@ final class WriteIntake {
         if (write.bytes > limits.entryBytesMax()) {
             return Optional.of(Refusal.tooLarge(
                     "command", "the command is larger than a log entry may be", limits.entryBytesMax(), write.bytes));
+        }
+        if (write.operations > PendingWrite.OPERATIONS_MAX) {
+            // Also protects a cluster whose log format has no budget yet.
+            return Optional.of(Refusal.resultTooLarge(TooMuchWorkException.MESSAGE, EntryWork.BUDGET, 0));
         }
         if (!write.client.equals(lastClient)) {
             aloneFromNanos = write.submittedNanos + (lastClient == null ? 0 : ALONE_AFTER_NANOS);

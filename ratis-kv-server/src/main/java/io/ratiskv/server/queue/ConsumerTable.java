@@ -81,6 +81,10 @@ final class ConsumerTable {
         ended.put(ending.lastToken(), consumer);
     }
 
+    int endedCount() {
+        return ended.size();
+    }
+
     boolean hasEnded() {
         return !ended.isEmpty();
     }

@@ -1,5 +1,7 @@
 package io.ratiskv.server.queue;
 
+import io.ratiskv.server.work.EntryWork;
+
 /**
  * Selects the rules for the entry being applied, and counts the messages that it has handed out and taken back.
  *
@@ -7,6 +9,8 @@ package io.ratiskv.server.queue;
  * two steps must continue with the same budget as the others.
  */
 final class EntryBudget {
+    final EntryWork work = new EntryWork();
+
     // Tests lower these.
     int handedOutMax = QueueBounds.HANDED_OUT_PER_ENTRY_MAX;
     int takenBackMax = QueueBounds.TAKEN_BACK_PER_ENTRY_MAX;

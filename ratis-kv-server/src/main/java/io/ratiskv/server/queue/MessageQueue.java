@@ -25,6 +25,15 @@ final class MessageQueue {
     boolean paused;
     /** Paused with all other queues, which is not part of the queue's own row. */
     boolean pausedWithAll;
+    /**
+     * The size down to which later entries evict its oldest messages, because an earlier one had no budget left for
+     * that; null if no eviction is outstanding. From log format 9 on. See {@link QueueDirectory#evictLater}.
+     */
+    @Nullable
+    Size evictsTo;
+
+    record Size(int messages, long bytes) {}
+
     /** The consumer that got the last message. */
     long lastServed;
 
@@ -302,9 +311,9 @@ final class MessageQueue {
         return withCapacity.isEmpty() ? null : firstDeliverable();
     }
 
-    /** Whether either kind of pause prevents deliveries. */
+    /** Whether either kind of pause prevents deliveries, or the next messages may be among those to be evicted. */
     boolean isStopped() {
-        return paused || pausedWithAll;
+        return paused || pausedWithAll || evictsTo != null;
     }
 
     /** The number of messages that can be delivered now. */

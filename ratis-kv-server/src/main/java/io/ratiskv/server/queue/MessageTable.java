@@ -3,12 +3,13 @@ package io.ratiskv.server.queue;
 import io.ratiskv.server.queue.KnownIds.KnownId;
 import io.ratiskv.server.queue.QueueSettings.Expiry;
 import io.ratiskv.server.queue.QueueSettings.Overflow;
+import io.ratiskv.server.work.EntryWork;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,9 @@ final class MessageTable {
 
     /** The approximate size of a message's rows, without its headers and body. */
     private static final int ROW_BYTES = 128;
+
+    /** A message has a row for its body, and one for its state. */
+    static final int DELETION_WORK = 2 * EntryWork.ROW_CHANGED;
 
     /** The approximate heap of a message or a message id that is in memory. */
     private static final long RECORD_HEAP_BYTES = 280;
@@ -220,7 +224,7 @@ final class MessageTable {
     void settle(QueuedMessage message, Settlement settlement, long nowMillis) {
         if (settlement.kind() == Settlement.Kind.EXTEND) {
             tiers.wakeAt(message, later(nowMillis, settlement.millis()));
-            rows.changed(message);
+            changed(message);
             return;
         }
         Consumer consumer = message.consumer;
@@ -238,6 +242,11 @@ final class MessageTable {
         conclude(message, settlement, nowMillis);
     }
 
+    private void changed(QueuedMessage message) {
+        budget.work.charge(EntryWork.ROW_CHANGED + (long) message.group.length());
+        rows.changed(message);
+    }
+
     /** The caller updates the consumer's capacity. */
     private void setSuspectsMax(Consumer consumer, int suspectsMax) {
         if (consumer.suspectsMax != suspectsMax) {
@@ -251,7 +260,7 @@ final class MessageTable {
         long deadline = later(nowMillis, message.queue.settings.handlerMillis());
         if (deadline > message.wakeMillis) {
             tiers.wakeAt(message, deadline);
-            rows.changed(message);
+            changed(message);
         }
     }
 
@@ -327,7 +336,7 @@ final class MessageTable {
         message.sinceMillis = nowMillis;
         tiers.wakeAt(message, wakeMillis);
         queues.changed(message.queue);
-        rows.changed(message);
+        changed(message);
     }
 
     /** Moves it to the dead letters; one that is there already is deleted. */
@@ -341,7 +350,7 @@ final class MessageTable {
         rows.setReason(message, reason);
         MessageQueue letters = queues.deadLettersOf(from);
         if (budget.isBounded() && letters.settings.overflow() == Overflow.OLDEST_DELETED) {
-            makeRoom(letters, message);
+            makeRoom(letters, message, nowMillis);
         }
         if (!letters.settings.holdsDeadLetters()) {
             // An ordinary queue that has consumers: the message gets as many attempts as any other there.
@@ -362,20 +371,21 @@ final class MessageTable {
      * Deletes the oldest messages of a full dead-letter queue, but no more than the new letter replaces: a queue that
      * was above its limit before, as log format 4 allowed, does not lose the surplus.
      */
-    private void makeRoom(MessageQueue letters, QueuedMessage letter) {
+    private void makeRoom(MessageQueue letters, QueuedMessage letter, long nowMillis) {
         QueueSettings source = letter.queue.settings;
-        long messagesMax = Math.max(letters.messages(), DeadLetterBound.messagesMax(letters.settings, source));
-        long bytesMax = Math.max(letters.bytes(), DeadLetterBound.bytesMax(letters.settings, source));
-        for (int i = 0; i < QueueBounds.MOVED_PER_COMMAND_MAX; i++) {
-            if (letters.messages() < messagesMax && letters.bytes() + letter.bytes <= bytesMax) {
-                return;
-            }
-            Iterator<QueuedMessage> waiting = letters.waiting(0);
-            if (!waiting.hasNext()) {
-                return;
-            }
-            letters.counters.evicted++;
-            drop(tiers.warm(waiting.next()), DroppedMessages.Reason.EVICTED);
+        MessageQueue.Size size = letters.evictsTo != null
+                ? letters.evictsTo
+                : new MessageQueue.Size(letters.messages(), letters.bytes());
+        int messagesMax = Math.max(size.messages(), DeadLetterBound.messagesMax(letters.settings, source));
+        long bytesMax = Math.max(size.bytes(), DeadLetterBound.bytesMax(letters.settings, source));
+        BooleanSupplier isFull = () -> letters.messages() >= messagesMax || letters.bytes() + letter.bytes > bytesMax;
+        if (!evictWhile(isFull, letters, 1, nowMillis)) {
+            // The new letter stays, even if it exceeds the limit together with those that consumers hold.
+            queues.evictLater(
+                    letters,
+                    new MessageQueue.Size(
+                            Math.max(messagesMax, letters.out() + 1),
+                            Math.max(bytesMax, letters.bytesOut() + letter.bytes)));
         }
     }
 
@@ -409,7 +419,7 @@ final class MessageTable {
         to.add(message);
         tiers.wakeAt(message, message.endMillis);
         queues.changed(to);
-        rows.changed(message);
+        changed(message);
     }
 
     /** Deletes a message that no consumer has acknowledged. */
@@ -427,6 +437,7 @@ final class MessageTable {
         } else if (message.state == MessageState.OUT && out.get(message.token) == message) {
             takeBack(message);
         }
+        budget.work.charge(DELETION_WORK);
         size--;
         senders.deleted(message);
         queues.changed(message.queue);
@@ -451,8 +462,37 @@ final class MessageTable {
         }
     }
 
-    /** Evicts a message that no consumer holds, because its queue needs the space. */
-    void evict(QueuedMessage message, long nowMillis) {
+    /**
+     * Evicts the oldest messages that no consumer holds, while the queue is full.
+     *
+     * @param paid the number that are evicted even if the share of work is used up
+     * @return false if later entries must continue
+     */
+    boolean evictWhile(BooleanSupplier isFull, MessageQueue queue, long paid, long nowMillis) {
+        int evictedMax = budget.work.isLimited() ? Integer.MAX_VALUE : QueueBounds.MOVED_PER_COMMAND_MAX;
+        for (int i = 0; i < evictedMax && queue.messages() > queue.out() && isFull.getAsBoolean(); i++) {
+            if (i >= paid && !budget.work.hasShare()) {
+                return false;
+            }
+            evict(queue.waiting(0).next(), nowMillis);
+        }
+        return true;
+    }
+
+    /** Continues the evictions that earlier entries have left. */
+    void evictOutstanding(long nowMillis) {
+        for (MessageQueue next = queues.firstEvicting(); next != null; next = queues.firstEvicting()) {
+            MessageQueue queue = next;
+            MessageQueue.Size size = Objects.requireNonNull(queue.evictsTo);
+            BooleanSupplier isFull = () -> queue.messages() > size.messages() || queue.bytes() > size.bytes();
+            if (!budget.work.hasShare() || !evictWhile(isFull, queue, 0, nowMillis)) {
+                return;
+            }
+            queues.endEviction(queue);
+        }
+    }
+
+    private void evict(QueuedMessage message, long nowMillis) {
         tiers.warm(message);
         if (message.queue.settings.overflow() == Overflow.OLDEST_DEAD) {
             dead(message, "the queue was full", nowMillis);
@@ -469,7 +509,9 @@ final class MessageTable {
                 break;
             }
         }
-        for (int i = 0; i < QueueBounds.DUE_PER_ENTRY_MAX && nextWakeMillis() <= nowMillis; i++) {
+        for (int i = 0;
+                i < QueueBounds.DUE_PER_ENTRY_MAX && nextWakeMillis() <= nowMillis && budget.work.hasShare();
+                i++) {
             QueuedMessage message = tiers.nextToWake();
             Consumer slow = message.consumer;
             if (slow != null && slow.hasEnded()) {
@@ -556,6 +598,7 @@ final class MessageTable {
     /** See {@link QueueTable#handOut}. */
     void handOut(long nowMillis, LongConsumer effects) {
         List<MessageQueue> changed = queues.takeChanged();
+        budget.work.charge((long) EntryWork.ROW_READ * changed.size());
         if (budget.isBounded() && changed.size() > 1) {
             // Equal shares first, so that one busy queue cannot use up the budget of every entry.
             int share = Math.max(1, budget.handOutsLeft() / changed.size());
@@ -618,7 +661,7 @@ final class MessageTable {
         queue.change(message, MessageState.OUT);
         message.sinceMillis = nowMillis;
         tiers.wakeAt(message, later(nowMillis, timeoutMillis));
-        rows.changed(message);
+        changed(message);
     }
 
     /** See {@link QueueTable#receive}. */

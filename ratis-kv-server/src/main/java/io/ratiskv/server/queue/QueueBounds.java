@@ -7,7 +7,7 @@ public final class QueueBounds {
     /** From this log format on, the methods below replace five of the constants, for 2,000 pods with 20 queues each. */
     private static final int RAISED_SINCE = 8;
 
-    /** The copies that one command may reach by sends to more than {@link #QUEUES_OF_TOPIC_MAX} queues. */
+    /** Below log format 9, the copies of one command for topics of more than {@link #QUEUES_OF_TOPIC_MAX} queues. */
     static final int COPIES_PER_COMMAND_MAX = 100_000;
 
     public static final int QUEUES_MAX = 10_000;
@@ -65,7 +65,7 @@ public final class QueueBounds {
      */
     public static final int TAKEN_BACK_PER_ENTRY_MAX = 10_000;
 
-    /** Messages that one command purges or moves. */
+    /** Messages that one command purges or moves; below log format 9, also those that it evicts from each queue. */
     public static final int MOVED_PER_COMMAND_MAX = 10_000;
 
     /** Below log format 5, after so many deliveries a message is dead, although no handler reported a failure. */
@@ -89,6 +89,11 @@ public final class QueueBounds {
 
     public static int patternsMax(int format) {
         return format < RAISED_SINCE ? PATTERNS_MAX : 100_000;
+    }
+
+    /** Of all topics. From log format 9 on, this bounds their heap, and the work of a lease's end or a change of access. */
+    public static int bindingsMax(int format) {
+        return format < 9 ? Integer.MAX_VALUE : 250_000;
     }
 
     public static int queuesOfTopicMax(int format) {

@@ -3,8 +3,8 @@ package io.ratiskv.server.queue;
 import io.ratiskv.server.queue.QueueRefusedException.Detail;
 import io.ratiskv.server.queue.QueueRefusedException.Reason;
 import io.ratiskv.server.queue.QueueSettings.Overflow;
+import io.ratiskv.server.work.EntryWork;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +21,7 @@ public final class QueueChanges {
     private final TopicTable topics;
     private final MessageTable messages;
     private final boolean isFormat5;
+    private final EntryWork work;
     private final long nowMillis;
     private final List<LongConsumer> steps = new ArrayList<>();
     private final Set<Long> settled = new LinkedHashSet<>();
@@ -34,9 +35,10 @@ public final class QueueChanges {
             TopicTable topics,
             MessageTable messages,
             LastNumbers last,
-            boolean isFormat5,
+            EntryBudget budget,
             long nowMillis) {
-        this.isFormat5 = isFormat5;
+        this.isFormat5 = budget.isBounded();
+        this.work = budget.work;
         this.queues = queues;
         this.topics = topics;
         this.messages = messages;
@@ -69,15 +71,23 @@ public final class QueueChanges {
     public SentMessage send(NewMessage message) {
         List<MessageQueue> to = message.topic().isEmpty()
                 ? List.of(queues.require(message.queue()))
-                : topics.bindingsOf(message.topic()).matching(message.routingKey()).stream()
+                : topics
+                        .bindingsOf(message.topic())
+                        .matching(message.routingKey(), steps -> work.charge((long) EntryWork.ROW_READ * steps))
+                        .stream()
                         .map(queues::require)
                         .toList();
+        int rows = message.messageId().isEmpty() ? 1 : 2;
+        work.charge(EntryWork.ROW_READ
+                + 2L * message.body().length
+                + to.size()
+                        * ((long) rows * EntryWork.ROW_CHANGED + message.group().length()));
         if (to.isEmpty()) {
             discard(message);
             return new SentMessage(0, 0);
         }
         copies += to.size() > QueueBounds.QUEUES_OF_TOPIC_MAX ? to.size() : 0;
-        if (copies > QueueBounds.COPIES_PER_COMMAND_MAX) {
+        if (!work.isLimited() && copies > QueueBounds.COPIES_PER_COMMAND_MAX) {
             throw new QueueRefusedException(
                     Reason.TOO_LARGE,
                     "copies",
@@ -116,7 +126,7 @@ public final class QueueChanges {
      * @throws QueueRefusedException {@code NO_BINDING}
      */
     public void requireBinding(String topic) {
-        if (topics.bindingsOf(topic).queues().isEmpty() && topics.unroutedOf(topic) != Unrouted.DISCARD) {
+        if (topics.bindingsOf(topic).size() == 0 && topics.unroutedOf(topic) != Unrouted.DISCARD) {
             throw new QueueRefusedException(Reason.NO_BINDING, topic, 0, "topic " + topic + " has no binding");
         }
     }
@@ -145,6 +155,7 @@ public final class QueueChanges {
      * @throws QueueRefusedException {@code DELIVERY_GONE}
      */
     public void settle(long token, Settlement settlement) {
+        work.charge(EntryWork.ROW_READ);
         QueuedMessage message = messages.delivered(token);
         boolean ends = settlement.kind() != Settlement.Kind.EXTEND;
         if (message == null || settled.contains(token) || (ends && !settled.add(token))) {
@@ -173,6 +184,8 @@ public final class QueueChanges {
         for (Growth growth : growths.values()) {
             if (growth.overflows()) {
                 requireSpace(growth);
+                // One eviction for each new message is not postponed, so that the number of messages does not grow.
+                work.charge(MessageTable.DELETION_WORK * Math.max(0, growth.messages));
             }
             if (isFormat5 && growth.messages + growth.died > 0) {
                 requireSpaceForDeadLetters(growth);
@@ -230,14 +243,10 @@ public final class QueueChanges {
         steps.forEach(step -> step.accept(revision));
     }
 
-    /** A queue that has more than it may, since its bounds were lowered, gets there step by step. */
     private void evict(Growth growth) {
-        for (int i = 0; i < QueueBounds.MOVED_PER_COMMAND_MAX && growth.overflows(); i++) {
-            Iterator<QueuedMessage> waiting = growth.queue.waiting(0);
-            if (!waiting.hasNext()) {
-                return;
-            }
-            messages.evict(waiting.next(), nowMillis);
+        MessageQueue queue = growth.queue;
+        if (!messages.evictWhile(growth::overflows, queue, growth.messages, nowMillis)) {
+            queues.evictLater(queue, new MessageQueue.Size(queue.settings.messagesMax(), queue.settings.bytesMax()));
         }
     }
 }

@@ -38,6 +38,9 @@ final class QueueDirectory {
     /** By number; see {@link #end}. */
     private final NavigableMap<Long, MessageQueue> ended = new TreeMap<>();
 
+    /** By number; see {@link #evictLater}. */
+    private final NavigableMap<Long, MessageQueue> evicting = new TreeMap<>();
+
     private boolean allPaused;
 
     QueueDirectory(QueueRows rows, LastNumbers last, QueueRoutes routes, ColdRows cold) {
@@ -121,6 +124,9 @@ final class QueueDirectory {
     }
 
     void redefine(MessageQueue queue, QueueSettings settings) {
+        if (!settings.equals(queue.settings)) {
+            endEviction(queue); // The next send applies the new limits.
+        }
         countSource(queue.settings, -1);
         queue.settings = settings;
         countSource(settings, 1);
@@ -164,6 +170,9 @@ final class QueueDirectory {
             ended.put(queue.id.number(), queue);
             return;
         }
+        if (queue.evictsTo != null) {
+            evicting.put(queue.id.number(), queue);
+        }
         if (queue.settings.lease() != 0) {
             byLease.computeIfAbsent(queue.settings.lease(), any -> new TreeMap<>())
                     .put(queue.id.name(), queue);
@@ -206,7 +215,29 @@ final class QueueDirectory {
         tiers.deleted(queue);
     }
 
+    /** Leaves the eviction of the oldest messages to later entries. Until then, the queue delivers nothing. */
+    void evictLater(MessageQueue queue, MessageQueue.Size size) {
+        queue.evictsTo = size;
+        evicting.put(queue.id.number(), queue);
+        rows.changed(queue);
+        changed(queue);
+    }
+
+    @Nullable
+    MessageQueue firstEvicting() {
+        return evicting.isEmpty() ? null : evicting.firstEntry().getValue();
+    }
+
+    void endEviction(MessageQueue queue) {
+        if (evicting.remove(queue.id.number()) != null) {
+            queue.evictsTo = null;
+            rows.changed(queue);
+            changed(queue);
+        }
+    }
+
     private void freeName(MessageQueue queue) {
+        endEviction(queue);
         byName.remove(queue.id.name());
         byLease.computeIfPresent(queue.settings.lease(), (lease, others) -> {
             others.remove(queue.id.name());

@@ -149,7 +149,11 @@ final class QueueLoader {
                 row.readBoolean());
         MessageQueue queue = new MessageQueue(new QueueId(number, settings.name()), settings, table.tiers);
         queue.restoreCold();
-        queue.paused = row.readBoolean();
+        int flags = row.readByte();
+        queue.paused = (flags & QueueRows.PAUSED) != 0;
+        if ((flags & QueueRows.EVICTING) != 0) {
+            queue.evictsTo = new MessageQueue.Size(row.readInt(), row.readLong());
+        }
         queue.lastServed = row.readLong();
         long timeToLiveMillis = row.available() > 0 ? row.readLong() : 0;
         // A lease alone is shorter than a backoff.

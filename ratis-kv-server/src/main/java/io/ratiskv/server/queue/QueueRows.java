@@ -9,6 +9,7 @@ import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreBatch;
 import io.ratiskv.server.storage.StoreException;
 import io.ratiskv.server.storage.StoreSnapshot;
+import io.ratiskv.server.work.EntryWork;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -53,6 +54,12 @@ final class QueueRows {
     /** The first byte of the row of a binding that lists owners. */
     static final byte WITH_OWNERS = 1;
 
+    /** The bits of the byte in a queue's row that says whether it is paused. */
+    static final int PAUSED = 1;
+
+    /** {@link MessageQueue#evictsTo} follows that byte. From log format 9 on. */
+    static final int EVICTING = 2;
+
     /** Precedes the number of a copy that needs two bytes. From log format 8 on. */
     static final byte WIDE_COPY = -1;
 
@@ -78,6 +85,13 @@ final class QueueRows {
 
     private boolean countersChanged;
 
+    /** {@link MessageTable} charges the rows of messages and their ids, because cooling changes those too. */
+    private final EntryWork work;
+
+    QueueRows(EntryWork work) {
+        this.work = work;
+    }
+
     /** What is written when the entry is: the object's last state; null: the row is deleted. */
     private interface Value {
         byte @Nullable [] encode(RocksStore store);
@@ -88,10 +102,12 @@ final class QueueRows {
     }
 
     void changed(MessageQueue queue) {
+        work.charge(EntryWork.ROW_CHANGED);
         rows.put(ByteBuffer.wrap(KeyLayout.row(QUEUE, queue.id.number())), store -> queue(queue));
     }
 
     void gone(MessageQueue queue) {
+        work.charge(EntryWork.ROW_CHANGED);
         delete(KeyLayout.row(QUEUE, queue.id.number()));
     }
 
@@ -100,6 +116,7 @@ final class QueueRows {
      * pattern has an owner, the row begins with {@link #WITH_OWNERS}, and each pattern is followed by its owner.
      */
     void bound(String topic, MessageQueue queue, NavigableMap<String, Long> patterns) {
+        work.charge(EntryWork.ROW_CHANGED); // The row is encoded once for all its changes.
         rows.put(
                 ByteBuffer.wrap(named(QUEUE, queue.id.number(), topic)),
                 store -> encoded(row -> {
@@ -117,16 +134,19 @@ final class QueueRows {
     }
 
     void unbound(String topic, MessageQueue queue) {
+        work.charge(EntryWork.ROW_CHANGED);
         delete(named(QUEUE, queue.id.number(), topic));
     }
 
     void defined(String topic, Unrouted unrouted) {
+        work.charge(EntryWork.ROW_CHANGED);
         rows.put(
                 ByteBuffer.wrap(named(TOPIC, 0, topic)),
                 store -> unrouted == Unrouted.REPORT ? null : encoded(row -> row.writeByte(unrouted.code)));
     }
 
     void withheld(WithheldQueues.Key key, NavigableSet<String> queues) {
+        work.charge(EntryWork.ROW_CHANGED);
         rows.put(
                 ByteBuffer.wrap(named(WITHHELD, 0, key.rowName())),
                 store -> encoded(row -> {
@@ -140,10 +160,12 @@ final class QueueRows {
     }
 
     void notWithheld(WithheldQueues.Key key) {
+        work.charge(EntryWork.ROW_CHANGED);
         delete(named(WITHHELD, 0, key.rowName()));
     }
 
     void changed(Consumer consumer) {
+        work.charge(EntryWork.ROW_CHANGED);
         rows.put(
                 ByteBuffer.wrap(KeyLayout.row(CONSUMER, consumer.id)),
                 store -> encoded(row -> {
@@ -156,6 +178,7 @@ final class QueueRows {
     }
 
     void gone(Consumer consumer) {
+        work.charge(EntryWork.ROW_CHANGED);
         delete(KeyLayout.row(CONSUMER, consumer.id));
     }
 
@@ -322,7 +345,12 @@ final class QueueRows {
             row.writeBoolean(settings.expiry() == Expiry.DEAD);
             row.writeByte(settings.overflow().code());
             row.writeBoolean(settings.deadHoldsGroup());
-            row.writeBoolean(queue.paused);
+            MessageQueue.Size evictsTo = queue.evictsTo;
+            row.writeByte((queue.paused ? PAUSED : 0) | (evictsTo == null ? 0 : EVICTING));
+            if (evictsTo != null) {
+                row.writeInt(evictsTo.messages());
+                row.writeLong(evictsTo.bytes());
+            }
             row.writeLong(queue.lastServed);
             // Settings of log formats 5 and 8 are appended only if they are used.
             Backoff backoff = settings.backoff();

@@ -4,6 +4,7 @@ import io.ratiskv.server.queue.QueueRefusedException.Reason;
 import io.ratiskv.server.storage.Prefetcher;
 import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreBatch;
+import io.ratiskv.server.work.EntryWork;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -29,7 +30,7 @@ public final class QueueTable {
 
     final LastNumbers last = new LastNumbers();
     final EntryBudget budget = new EntryBudget();
-    final QueueRows rows = new QueueRows();
+    final QueueRows rows = new QueueRows(budget.work);
     private final QueueRoutes routes = new QueueRoutes();
     final TopicTable topics = new TopicTable(rows, routes);
     final ConsumerTable consumers = new ConsumerTable(rows);
@@ -174,6 +175,7 @@ public final class QueueTable {
     /** Applies {@code step} to messages that no consumer has; it returns whether it has changed the message. */
     private Moved eachOf(MessageQueue queue, long firstId, long lastId, Predicate<QueuedMessage> step) {
         Some some = Some.of(queue.waiting(firstId), lastId == 0 ? Long.MAX_VALUE : lastId);
+        budget.work.charge((long) EntryWork.ROW_READ * some.messages().size());
         some.messages().forEach(tiers::warm);
         int moved = 0;
         for (QueuedMessage message : some.messages()) {
@@ -263,6 +265,7 @@ public final class QueueTable {
     }
 
     private void remove(MessageQueue queue) {
+        budget.work.charge((long) EntryWork.ROW_READ * consumers.endedCount());
         consumers.forgetEnded(queue);
         leakedHolds.forget(queue);
         queues.remove(queue);
@@ -400,14 +403,17 @@ public final class QueueTable {
         while (consumers.hasEnded() && budget.mayTakeBack()) {
             budget.countTakenBack(messages.takeBackAll(consumers.takeEnded(), nowMillis));
         }
+        budget.work.beginShare();
         dropEnded();
+        budget.work.beginShare();
+        messages.evictOutstanding(nowMillis);
         queues.resumeBacklog();
     }
 
     private void dropEnded() {
         int work = 0;
         for (MessageQueue queue = queues.firstEnded();
-                queue != null && work < QueueBounds.DUE_PER_ENTRY_MAX;
+                queue != null && work < QueueBounds.DUE_PER_ENTRY_MAX && budget.work.hasShare();
                 queue = queues.firstEnded()) {
             work += 1 + dropSome(queue, DroppedMessages.Reason.LEASE_ENDED).messages();
             if (queue.messages() == 0) {
@@ -454,7 +460,7 @@ public final class QueueTable {
 
     /** Starts the queue operations of one command. They are checked while it runs, and performed when it commits. */
     public QueueChanges begin(long nowMillis) {
-        return new QueueChanges(queues, topics, messages, last, budget.isBounded(), nowMillis);
+        return new QueueChanges(queues, topics, messages, last, budget, nowMillis);
     }
 
     /**
@@ -462,6 +468,7 @@ public final class QueueTable {
      * commands of each entry.
      */
     public void expire(long nowMillis) {
+        budget.work.beginShare();
         messages.expire(nowMillis);
     }
 
@@ -471,7 +478,7 @@ public final class QueueTable {
     public long nextWakeMillis() {
         boolean unfinished =
                 budget.isBounded() && (consumers.hasEnded() || queues.hasBacklog() || queues.firstEnded() != null);
-        return unfinished ? 0 : messages.nextWakeMillis();
+        return unfinished || queues.firstEvicting() != null ? 0 : messages.nextWakeMillis();
     }
 
     /** Log time at which the next remembered message id expires; {@link #NEVER} if there is none. */
@@ -541,6 +548,11 @@ public final class QueueTable {
     /** An estimate of the heap and batch bytes of the changes that are not saved yet. */
     public long unsavedBytes() {
         return (rows.unsavedRows() + tiers.cold.unsavedRows()) * QueueRows.UNSAVED_ROW_BYTES;
+    }
+
+    /** The work of the current entry, to which the other tables add theirs. */
+    public EntryWork work() {
+        return budget.work;
     }
 
     /** What it is like now. */

@@ -39,6 +39,11 @@ public final class QueueView {
         this.messages = messages;
     }
 
+    /** The patterns of all topics, including those that match everything. */
+    public long bindingCount() {
+        return topics.bindings();
+    }
+
     /** Returns the approximate heap of the queues, with their consumers, patterns, messages and message ids. */
     public long heapBytes() {
         return DEFINITION_BYTES * (queueCount() + consumerCount() + patternCount()) + messages.heapBytes();

@@ -18,6 +18,9 @@ final class TopicTable {
     /** Patterns of all topics, other than {@link TopicBindings#ALL}. */
     private long filters;
 
+    /** Patterns of all topics, including those. */
+    private long bindings;
+
     TopicTable(QueueRows rows, QueueRoutes routes) {
         this.routes = routes;
         this.rows = rows;
@@ -49,6 +52,9 @@ final class TopicTable {
         if (!pattern.equals(TopicBindings.ALL) && filters >= QueueBounds.patternsMax(format)) {
             throw QueueRefusedException.tooMany("patterns", QueueBounds.patternsMax(format));
         }
+        if (bindings >= QueueBounds.bindingsMax(format)) {
+            throw QueueRefusedException.tooMany("bindings", QueueBounds.bindingsMax(format));
+        }
         add(topic, queue, pattern, owner);
         return true;
     }
@@ -66,6 +72,7 @@ final class TopicTable {
         if (bound.size() == before) {
             return;
         }
+        bindings -= before - bound.size();
         if (bound.viewOf(name).isEmpty()) {
             queue.topics.remove(topic);
             rows.unbound(topic, queue);
@@ -130,8 +137,9 @@ final class TopicTable {
     void restore(String topic, MessageQueue queue, Map<String, Long> patterns) {
         TopicBindings bound = topics.computeIfAbsent(topic, any -> new TopicBindings());
         patterns.forEach((pattern, owner) -> {
-            if (bound.put(queue.id.name(), pattern, owner) && !pattern.equals(TopicBindings.ALL)) {
-                filters++;
+            if (bound.put(queue.id.name(), pattern, owner)) {
+                bindings++;
+                filters += pattern.equals(TopicBindings.ALL) ? 0 : 1;
             }
         });
         queue.topics.add(topic);
@@ -158,6 +166,10 @@ final class TopicTable {
 
     int size() {
         return topics.size();
+    }
+
+    long bindings() {
+        return bindings;
     }
 
     long filters() {

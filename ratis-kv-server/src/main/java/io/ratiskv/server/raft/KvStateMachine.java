@@ -390,7 +390,8 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
         faults.halt(
                 "Could not apply log entry " + index
                         + ". If the disk is full, free space; if it is failing, repair it. Then start this member"
-                        + " again; if it happens again at the same entry, then " + StoreException.REFILL + ".",
+                        + " again; if it happens again at the same entry, then " + StoreException.REFILL
+                        + ". If all members stop at it, follow \"An entry stops every member\" in the manual.",
                 e);
     }
 

@@ -55,7 +55,7 @@ public final class StoreBatch {
     /** The whole records that precede those in {@link #bytes}. */
     private final List<ByteBuffer> chunks = new ArrayList<>();
 
-    private int chunkBytes;
+    private long chunkBytes;
     private byte[] bytes;
     private int size = HEADER_BYTES;
     private int count;
@@ -104,7 +104,7 @@ public final class StoreBatch {
         if (!other.chunks.isEmpty()) {
             beginChunk(0);
             chunks.addAll(other.chunks);
-            chunkBytes = Math.addExact(chunkBytes, other.chunkBytes);
+            chunkBytes += other.chunkBytes;
         }
         int more = other.size - HEADER_BYTES;
         ensure(more);
@@ -130,8 +130,8 @@ public final class StoreBatch {
     }
 
     /** Bytes that the batch has now. */
-    public int sizeBytes() {
-        return Math.addExact(chunkBytes, size);
+    public long sizeBytes() {
+        return chunkBytes + size;
     }
 
     /** The buffer, which the batch must not be used with any more. */
@@ -148,7 +148,7 @@ public final class StoreBatch {
         if (chunks.isEmpty()) {
             return new WriteBatch(encoded());
         }
-        WriteBatch copy = new WriteBatch(sizeBytes());
+        WriteBatch copy = new WriteBatch((int) Math.min(sizeBytes(), Integer.MAX_VALUE));
         try {
             for (ByteBuffer chunk : chunks) {
                 copyRecords(chunk, copy, families);
@@ -272,7 +272,7 @@ public final class StoreBatch {
 
     private void beginChunk(int bytesMin) {
         chunks.add(records());
-        chunkBytes = Math.addExact(chunkBytes, size - HEADER_BYTES);
+        chunkBytes += size - HEADER_BYTES;
         bytes = new byte[Math.max(CHUNK_BYTES, HEADER_BYTES + bytesMin)];
         size = HEADER_BYTES;
     }

@@ -19,6 +19,7 @@ import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.SortTarget;
 import io.ratiskv.protocol.TxnRequest;
 import io.ratiskv.server.command.Command;
+import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.command.RangeMessages;
 import io.ratiskv.server.mvcc.RangeCursor;
 import io.ratiskv.server.mvcc.RangePage;
@@ -42,6 +43,7 @@ class BoundsTest {
 
     private ReplicatedState state;
     private long index;
+    private int format = LogFormat.VERSION;
 
     @BeforeEach
     void open() {
@@ -82,13 +84,15 @@ class BoundsTest {
 
     @Test
     @Tag("extended")
-    void a_command_that_changes_too_many_keys_is_refused_and_nothing_is_changed() {
+    void in_format_8_a_command_that_changes_too_many_keys_is_refused_and_nothing_is_changed() {
+        format = 8;
         for (int i = 0; i < 11; i++) {
             List<Command> commands = new ArrayList<>();
             for (int k = 0; k < 10_000; k++) {
                 commands.add(put("key" + i + "-" + k, ""));
             }
-            state.apply(1, index++, entry(0, commands));
+            state.apply(
+                    1, index++, entry(0, commands).toBuilder().setFormat(format).build());
         }
         long revision = state.revision();
         Response answer = apply(Command.newBuilder()
@@ -292,6 +296,8 @@ class BoundsTest {
     }
 
     private Response apply(Command command) {
-        return parse(state.apply(1, index++, entry(command)).get(0));
+        return parse(state.apply(
+                        1, index++, entry(command).toBuilder().setFormat(format).build())
+                .get(0));
     }
 }

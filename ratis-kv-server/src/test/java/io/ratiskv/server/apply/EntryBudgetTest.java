@@ -10,6 +10,7 @@ import static io.ratiskv.server.apply.QueueRequests.spec;
 import static io.ratiskv.server.apply.QueueRequests.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ratiskv.protocol.QueueRequest;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.queue.QueueBounds;
 import io.ratiskv.server.queue.SmallBudgets;
@@ -26,7 +27,9 @@ class EntryBudgetTest extends QueueScenario {
     @Test
     void the_next_entry_is_due_immediately_and_hands_out_the_rest_even_after_a_restart() {
         fill("jobs");
+        run(QueueRequests.change(QueueRequest.newBuilder().setPause("jobs")));
         run(consumers("jobs"));
+        run(QueueRequests.change(QueueRequest.newBuilder().setResume("jobs")));
         assertThat(status("jobs").getOut()).isEqualTo(QueueBounds.HANDED_OUT_PER_ENTRY_MAX);
 
         reload();

@@ -52,7 +52,7 @@ class KeyCacheRoomTest {
                     .getSessionId());
         }
 
-        List<Response> responses = member.apply(
+        List<Response> responses = member.applyAll(
                 entry(0, sessions.stream().map(id -> as(id, 1, 1, 1, read)).toList()));
 
         assertThat(responses).allMatch(Response::hasTxn);
@@ -104,7 +104,7 @@ class KeyCacheRoomTest {
     private void fillCache() {
         String value = "v".repeat(16 * 1024);
         for (int round = 0; round < 2; round++) {
-            member.apply(entry(
+            member.applyAll(entry(
                     0,
                     IntStream.range(0, 1_024)
                             .mapToObj(i -> put("key " + i, value))

@@ -134,6 +134,14 @@ class LeasedQueuesTest extends QueueScenario {
 
         assertThat(peek("pod399").get(0).getMessage().getBody().toStringUtf8()).isEqualTo("hello");
         assertThat(peek("pod399").get(0).getReason()).isEqualTo("broken");
+        assertThat(refusalOf(broadcast(1_400))).isEqualTo(ErrorCode.RESULT_TOO_LARGE);
+    }
+
+    @Test
+    void in_format_8_a_commit_makes_at_most_100_000_copies() {
+        format = 8;
+        IntStream.range(100, 400).forEach(i -> run(define(spec("pod" + i)), bind("pod" + i)));
+
         assertThat(refusalOf(broadcast(400))).isEqualTo(ErrorCode.TOO_LARGE);
     }
 }

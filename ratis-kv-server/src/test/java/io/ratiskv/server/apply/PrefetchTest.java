@@ -209,6 +209,6 @@ class PrefetchTest {
 
     private static void apply(ReplicatedState target, CommandBatch entry) {
         target.prefetch(entry).await();
-        target.apply(1, target.applied().index() + 1, entry);
+        Requests.applyAll(target, 1, target.applied().index() + 1, entry);
     }
 }

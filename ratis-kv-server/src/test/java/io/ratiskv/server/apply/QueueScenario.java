@@ -34,7 +34,7 @@ abstract class QueueScenario {
     int format = LogFormat.VERSION;
     long nowMillis;
     long wallMillis;
-    private long index;
+    long index;
 
     @BeforeEach
     void open() {
@@ -50,7 +50,7 @@ abstract class QueueScenario {
         state = Reloads.of(state, Requests.SMALL);
     }
 
-    /** Applies one entry, whose commands must all succeed. */
+    /** Applies one entry, and further ones for what it defers. The commands must all succeed. */
     void run(Command... commands) {
         assertThat(answers(commands)).noneMatch(Response::hasError);
     }
@@ -60,7 +60,9 @@ abstract class QueueScenario {
                 .setFormat(format)
                 .setWallTimeMs(wallMillis)
                 .build();
-        return state.apply(1, ++index, entry).stream().map(Requests::parse).toList();
+        List<Response> answers = Requests.applyAll(state, 1, index + 1, entry);
+        index = state.applied().index();
+        return answers;
     }
 
     /** Applies an empty entry so much later. */

@@ -59,11 +59,11 @@ class ReplicatedStateTest {
     @Test
     void an_unknown_entry_format_is_named_and_changes_nothing() {
         try (ReplicatedState state = open("db")) {
-            CommandBatch later = entry(put("a", "1")).toBuilder().setFormat(9).build();
+            CommandBatch later = entry(put("a", "1")).toBuilder().setFormat(99).build();
             assertThatThrownBy(() -> state.apply(1, 5, later))
                     .isInstanceOf(UnknownFormatException.class)
                     .hasMessageContaining("entry 5")
-                    .hasMessageContaining("format 9");
+                    .hasMessageContaining("format 99");
             assertThat(state.applied()).isEqualTo(LogPosition.BEFORE_FIRST);
         }
     }

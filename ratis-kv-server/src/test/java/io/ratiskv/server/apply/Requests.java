@@ -9,9 +9,11 @@ import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.WriteId;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandBatch;
+import io.ratiskv.server.command.Deferral;
 import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.storage.StoreConfig;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Short ways to write commands in tests. */
@@ -65,6 +67,22 @@ final class Requests {
                         .setSequence(sequence)
                         .setOldestUnanswered(oldestUnanswered))
                 .build();
+    }
+
+    /** Applies the entry, and as a leader would, further ones with the commands that it defers. */
+    static List<Response> applyAll(ReplicatedState state, long term, long firstIndex, CommandBatch entry) {
+        List<Response> answers = new ArrayList<>();
+        long index = firstIndex;
+        do {
+            CommandBatch rest = entry.toBuilder()
+                    .clearCommands()
+                    .addAllCommands(entry.getCommandsList().subList(answers.size(), entry.getCommandsCount()))
+                    .build();
+            state.apply(term, index++, rest).stream()
+                    .filter(answer -> !Deferral.is(answer))
+                    .forEach(answer -> answers.add(parse(answer)));
+        } while (answers.size() < entry.getCommandsCount());
+        return answers;
     }
 
     static Response parse(byte[] answer) {

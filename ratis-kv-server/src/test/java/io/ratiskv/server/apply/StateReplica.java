@@ -47,6 +47,11 @@ final class StateReplica implements AutoCloseable {
         return state.apply(1, nextIndex(), entry).stream().map(Requests::parse).toList();
     }
 
+    /** See {@link Requests#applyAll}. */
+    List<Response> applyAll(CommandBatch entry) {
+        return Requests.applyAll(state, 1, nextIndex(), entry);
+    }
+
     /** Stops when so many of the entry's commands are written, and restarts. Needs {@link #STEPWISE}. */
     void crashWithin(CommandBatch entry, int commands) {
         if (commands >= entry.getCommandsCount()) {

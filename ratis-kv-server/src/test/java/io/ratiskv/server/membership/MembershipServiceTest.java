@@ -97,13 +97,15 @@ class MembershipServiceTest {
 
     @Test
     void a_member_that_cannot_read_the_format_of_the_others_is_not_added() {
-        formatInUse = 9;
+        formatInUse = 10;
         processes.put("n4:2", process("n4", "x", Phase.JOINING));
-        refused(add("n4"), "reads log formats up to 8, and this cluster uses format 9");
+        refused(add("n4"), "reads log formats up to 9, and this cluster uses format 10");
 
         processes.put(
                 "n4:2",
-                process("n4", "x", Phase.JOINING).toBuilder().setLogFormatMax(9).build());
+                process("n4", "x", Phase.JOINING).toBuilder()
+                        .setLogFormatMax(10)
+                        .build());
         assertThat(ask(add("n4")).getDone()).isFalse();
     }
 

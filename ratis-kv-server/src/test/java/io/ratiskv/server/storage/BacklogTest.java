@@ -124,7 +124,7 @@ class BacklogTest {
     @Test
     void rows_are_written_in_the_background_and_adding_blocks_when_the_next_batch_is_full() {
         Semaphore database = new Semaphore(0);
-        List<Integer> sizes = new ArrayList<>();
+        List<Long> sizes = new ArrayList<>();
         Consumer<StoreBatch> slow = batch -> {
             database.acquireUninterruptibly();
             sizes.add(batch.sizeBytes());

@@ -28,7 +28,7 @@ class StoreBatchTest {
         try (RocksStore store = RocksStore.open(parent.resolve("db"), SMALL)) {
             for (int unused = BEGIN_BYTES_MAX; unused < ROW_BYTES; unused++) {
                 StoreBatch batch = leaving(unused);
-                int size = batch.sizeBytes();
+                int size = Math.toIntExact(batch.sizeBytes());
                 byte[] buffer = batch.buffer();
 
                 assertThat(batch.encoded()).hasSize(size + unused).isSameAs(buffer);
@@ -104,7 +104,8 @@ class StoreBatchTest {
 
     /** A batch that leaves so many bytes of its buffer. */
     private static StoreBatch leaving(int unused) {
-        int size = filled(new byte[2 * ROWS * ROW_BYTES], unused).sizeBytes();
+        int size =
+                Math.toIntExact(filled(new byte[2 * ROWS * ROW_BYTES], unused).sizeBytes());
         return filled(new byte[size + unused], unused);
     }
 

@@ -15,7 +15,7 @@ final class StoreProcedures {
 
     private static final int BALLAST_BYTES = 512 * 1024;
     private static final int PUTS_PER_COMMAND = 16;
-    private static final int NEWEST_LOG_FORMAT = 8;
+    private static final int NEWEST_LOG_FORMAT = 9;
 
     /** The load continues after the loss of the cluster for long enough to leave a transfer in doubt. */
     private static final int UNNOTICED_SECONDS = 5;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * last stream ended. It rejects frames that would repeat changes or go back in time.
  *
  * <p>It buffers the fragments of a revision until the last one arrives. The store's limits for one revision bound that
- * buffer: 100,000 events, and 64 MiB of previous states.
+ * buffer: 400,000 events, and 96 MiB of previous states.
  *
  * <p>Thread: network.
  */
