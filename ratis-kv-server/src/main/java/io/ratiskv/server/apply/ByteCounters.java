@@ -86,6 +86,11 @@ final class ByteCounters {
         counters = after;
     }
 
+    /** The work of {@link #follow} for one change. */
+    long workPerChange() {
+        return 2L * counters.size();
+    }
+
     void follow(KeyChange change) {
         Map<String, ByteCounter> all = counters;
         if (all.isEmpty()) {

@@ -45,12 +45,14 @@ final class CommandApplier {
     private final IdempotencyKeys idempotencyKeys;
     private final IntSupplier storeFormat;
     private final EntryWork work;
+    private final ByteCounters byteCounters;
     private long rejected;
 
     /** @param storeFormat includes the entry being applied, so that old entries keep their original effects */
     CommandApplier(Tables tables, IntSupplier storeFormat) {
         this.storeFormat = storeFormat;
         this.work = tables.work();
+        this.byteCounters = tables.byteCounters();
         this.sessions = tables.sessions();
         this.leaseTable = tables.leases();
         this.expiringKeys = tables.expiringKeys();
@@ -227,6 +229,7 @@ final class CommandApplier {
             seen = fences.check(command.getFencesList(), changes);
             leases.requireCapacity(changes);
         }
+        work.charge(byteCounters.workPerChange() * txn.touchedKeys());
         expiringKeys.requireRoom(txn);
         queues.requireSpace();
         if (use != null) {

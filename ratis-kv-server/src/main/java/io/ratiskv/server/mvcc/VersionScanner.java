@@ -224,7 +224,11 @@ final class VersionScanner implements AutoCloseable {
         PendingKey picked = pending;
         if (pendingTaken && picked != null) {
             read(KeyVersion.readBytes(picked.current()));
-            return found(stateOf(picked));
+            boolean exists = found(stateOf(picked));
+            if (!exists && picked.alive() != null && budget != null) {
+                budget.lookUp(); // It is newer than the revision, so the caller does not see it.
+            }
+            return exists;
         }
         RowCodec.Head head = latest.head();
         if (head.isTombstone()) {

@@ -8,8 +8,11 @@ import io.ratiskv.server.storage.StoreBatch;
 import io.ratiskv.server.work.EntryWork;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +62,10 @@ public final class WriteTxn {
     private final ReadValidation validation;
     private final HistoryLayout layout;
     private final List<PendingKey> touched = new ArrayList<>();
+
+    /** The keys that the running command has read while they did not exist. They may have no cell to remember that. */
+    private final Set<byte[]> readMissing = new TreeSet<>(Arrays::compareUnsigned);
+
     private Counters counters;
     private final ReadBound readBound;
     private final WorkBudget budget;
@@ -107,6 +114,7 @@ public final class WriteTxn {
     public void beginCommand() {
         commands++;
         budget.begin();
+        readMissing.clear();
         movedBytes = 0;
     }
 
@@ -115,7 +123,9 @@ public final class WriteTxn {
         budget.lookUp();
         PendingKey pending = overlay.lookUp(key);
         // The state stays in the overlay, so a command is charged for it once.
-        if (pending.read(commands)) {
+        if (pending.alive() == null) {
+            readMissing.add(key);
+        } else if (pending.read(commands) && !readMissing.contains(key)) {
             budget.read(KeyVersion.readBytes(pending.current()));
         }
         return pending.alive();
@@ -273,6 +283,11 @@ public final class WriteTxn {
     /** Makes a higher revision stand for the current state, and compacts all history. No command may precede this. */
     public void skipTo(long revision) {
         counters = new Counters(revision, revision, counters.keys());
+    }
+
+    /** The number of keys that the running command has put or deleted. */
+    public int touchedKeys() {
+        return touched.size();
     }
 
     /** What the running command changes if it ends here, in the order in which it first touched the keys. */

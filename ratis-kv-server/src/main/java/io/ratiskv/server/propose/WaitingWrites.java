@@ -97,12 +97,18 @@ final class WaitingWrites {
 
     /** Removes the writes whose deadline has expired, and releases them from the pending limits. */
     List<PendingWrite> removeExpired(long nowNanos) {
-        return removeIf(w -> w.expired(nowNanos));
+        return withoutReservations(removeIf(w -> w.expired(nowNanos)));
     }
 
     /** Removes all waiting writes, and releases them from the pending limits. */
     List<PendingWrite> removeAll() {
-        return removeIf(w -> true);
+        return withoutReservations(removeIf(w -> true));
+    }
+
+    /** Outside the lock, because admission can hold its own locks for long. */
+    private static List<PendingWrite> withoutReservations(List<PendingWrite> writes) {
+        writes.forEach(PendingWrite::releaseReservation);
+        return writes;
     }
 
     private synchronized List<PendingWrite> removeIf(Predicate<PendingWrite> condition) {
@@ -112,7 +118,6 @@ final class WaitingWrites {
         for (PendingWrite w : removed) {
             waitingBytes -= w.bytes;
             pendingBytes -= w.bytes;
-            w.releaseReservation();
         }
         waitingCommands -= removed.size();
         pendingCommands -= removed.size();
@@ -126,13 +131,16 @@ final class WaitingWrites {
         others.waiting().forEach(w -> due.add(w.deadlineNanos));
     }
 
-    /** Releases previously polled writes from the pending limits. */
-    synchronized void release(List<PendingWrite> writes) {
+    /** Releases previously polled writes from the pending limits, and their reservations. */
+    void release(List<PendingWrite> writes) {
+        uncount(withoutReservations(writes));
+    }
+
+    private synchronized void uncount(List<PendingWrite> writes) {
         pendingCommands -= writes.size();
         for (PendingWrite w : writes) {
             pendingBytes -= w.bytes;
             queueOf(w).release(w);
-            w.releaseReservation();
         }
         heldBack = false;
     }

@@ -4,7 +4,6 @@ import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.command.Deferral;
-import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.consensus.Admission;
 import io.ratiskv.server.consensus.LogClock;
 import io.ratiskv.server.consensus.LogStatus;
@@ -378,7 +377,7 @@ public final class WriteBatcher implements AutoCloseable {
             format = Math.max(format, gate.neededBy(w.command));
         }
         return entry.setFormat(format)
-                .setRound(gate.newest() >= LogFormat.WORK_BUDGET ? round : 0)
+                .setRound(round)
                 .setWriterReads(gate.known())
                 .setHistoryId(facts.historyId().get())
                 .build();

@@ -32,7 +32,8 @@ final class MessageQueue {
     @Nullable
     Size evictsTo;
 
-    record Size(int messages, long bytes) {}
+    /** @param keptId the new dead letter for which room is made, which may be older than the others; or 0 */
+    record Size(int messages, long bytes, long keptId) {}
 
     /** The consumer that got the last message. */
     long lastServed;

@@ -5,6 +5,7 @@ import io.ratiskv.server.queue.QueueSettings.Expiry;
 import io.ratiskv.server.queue.QueueSettings.Overflow;
 import io.ratiskv.server.work.EntryWork;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -375,17 +376,18 @@ final class MessageTable {
         QueueSettings source = letter.queue.settings;
         MessageQueue.Size size = letters.evictsTo != null
                 ? letters.evictsTo
-                : new MessageQueue.Size(letters.messages(), letters.bytes());
+                : new MessageQueue.Size(letters.messages(), letters.bytes(), 0);
         int messagesMax = Math.max(size.messages(), DeadLetterBound.messagesMax(letters.settings, source));
         long bytesMax = Math.max(size.bytes(), DeadLetterBound.bytesMax(letters.settings, source));
         BooleanSupplier isFull = () -> letters.messages() >= messagesMax || letters.bytes() + letter.bytes > bytesMax;
-        if (!evictWhile(isFull, letters, 1, nowMillis)) {
+        if (!evictWhile(isFull, letters, 1, 0, nowMillis)) {
             // The new letter stays, even if it exceeds the limit together with those that consumers hold.
             queues.evictLater(
                     letters,
                     new MessageQueue.Size(
                             Math.max(messagesMax, letters.out() + 1),
-                            Math.max(bytesMax, letters.bytesOut() + letter.bytes)));
+                            Math.max(bytesMax, letters.bytesOut() + letter.bytes),
+                            letter.id));
         }
     }
 
@@ -466,15 +468,21 @@ final class MessageTable {
      * Evicts the oldest messages that no consumer holds, while the queue is full.
      *
      * @param paid the number that are evicted even if the share of work is used up
+     * @param keptId a message that is not evicted; 0 if there is none
      * @return false if later entries must continue
      */
-    boolean evictWhile(BooleanSupplier isFull, MessageQueue queue, long paid, long nowMillis) {
+    boolean evictWhile(BooleanSupplier isFull, MessageQueue queue, long paid, long keptId, long nowMillis) {
         int evictedMax = budget.work.isLimited() ? Integer.MAX_VALUE : QueueBounds.MOVED_PER_COMMAND_MAX;
         for (int i = 0; i < evictedMax && queue.messages() > queue.out() && isFull.getAsBoolean(); i++) {
             if (i >= paid && !budget.work.hasShare()) {
                 return false;
             }
-            evict(queue.waiting(0).next(), nowMillis);
+            Iterator<QueuedMessage> waiting = queue.waiting(0);
+            QueuedMessage oldest = waiting.next();
+            if (oldest.id == keptId && !waiting.hasNext()) {
+                break;
+            }
+            evict(oldest.id == keptId ? waiting.next() : oldest, nowMillis);
         }
         return true;
     }
@@ -485,7 +493,7 @@ final class MessageTable {
             MessageQueue queue = next;
             MessageQueue.Size size = Objects.requireNonNull(queue.evictsTo);
             BooleanSupplier isFull = () -> queue.messages() > size.messages() || queue.bytes() > size.bytes();
-            if (!budget.work.hasShare() || !evictWhile(isFull, queue, 0, nowMillis)) {
+            if (!budget.work.hasShare() || !evictWhile(isFull, queue, 0, size.keptId(), nowMillis)) {
                 return;
             }
             queues.endEviction(queue);

@@ -245,8 +245,8 @@ public final class QueueChanges {
 
     private void evict(Growth growth) {
         MessageQueue queue = growth.queue;
-        if (!messages.evictWhile(growth::overflows, queue, growth.messages, nowMillis)) {
-            queues.evictLater(queue, new MessageQueue.Size(queue.settings.messagesMax(), queue.settings.bytesMax()));
+        if (!messages.evictWhile(growth::overflows, queue, growth.messages, 0, nowMillis)) {
+            queues.evictLater(queue, new MessageQueue.Size(queue.settings.messagesMax(), queue.settings.bytesMax(), 0));
         }
     }
 }

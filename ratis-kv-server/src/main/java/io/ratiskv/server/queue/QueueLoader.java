@@ -152,7 +152,7 @@ final class QueueLoader {
         int flags = row.readByte();
         queue.paused = (flags & QueueRows.PAUSED) != 0;
         if ((flags & QueueRows.EVICTING) != 0) {
-            queue.evictsTo = new MessageQueue.Size(row.readInt(), row.readLong());
+            queue.evictsTo = new MessageQueue.Size(row.readInt(), row.readLong(), row.readLong());
         }
         queue.lastServed = row.readLong();
         long timeToLiveMillis = row.available() > 0 ? row.readLong() : 0;

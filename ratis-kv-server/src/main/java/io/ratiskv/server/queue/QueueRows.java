@@ -350,6 +350,7 @@ final class QueueRows {
             if (evictsTo != null) {
                 row.writeInt(evictsTo.messages());
                 row.writeLong(evictsTo.bytes());
+                row.writeLong(evictsTo.keptId());
             }
             row.writeLong(queue.lastServed);
             // Settings of log formats 5 and 8 are appended only if they are used.

@@ -104,7 +104,7 @@ final class HeavyCommands {
             all.add(Requests.open("client" + i, 1));
         }
         all.add(commit(each(MESSAGES, i -> send(toTopic("evicting", 1)))));
-        all.add(commit(each(MESSAGES, i -> send(toTopic("plain", 1).setTimeToLiveMs(i % 2 * 1_000)))));
+        all.add(commit(each(MESSAGES, i -> send(toTopic("plain", 1).setTimeToLiveMs(i % 2 * 1_000L)))));
         return all.stream().map(HeavyCommands::asMember).toList();
     }
 

@@ -30,6 +30,7 @@ import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.command.Deferral;
 import io.ratiskv.server.lease.LeaseTable;
 import io.ratiskv.server.work.EntryWork;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -60,9 +61,7 @@ class WorkBudgetTest extends QueueScenario {
                         .setCountOnly(true))
                 .build();
 
-        run(Command.newBuilder()
-                .setTxn(TxnRequest.newBuilder().addAllSuccess(Collections.nCopies(100, count)))
-                .build());
+        run(txn(Collections.nCopies(100, count)));
 
         assertThat(state.tables().work().total()).isGreaterThan(EntryWork.BUDGET * 9 / 10);
     }
@@ -160,14 +159,17 @@ class WorkBudgetTest extends QueueScenario {
                 define(spec("letters").setBytesMax(MIB).setOverflow(Overflow.OLDEST_DELETED)),
                 define(spec("q").setDeadLetterQueue("letters")),
                 consumer(1, "q", LEASE, 1));
-        sendSmall("letters", 12_000);
         run(commit(send(to("q").setBody(body(MIB - 9)))));
+        sendSmall("letters", 12_000);
 
         run(commit(QueueRequests.settle(token(1), SettleRequest.Kind.DEAD, "bad")));
 
         assertThat(state.queuedMessages()).isGreaterThan(1_000);
+        reload();
         pass(1);
-        assertThat(ids("letters")).containsExactly(12_001L);
+        assertThat(ids("letters"))
+                .as("the new letter, although it is the oldest message")
+                .containsExactly(1L);
     }
 
     @Test
@@ -182,6 +184,42 @@ class WorkBudgetTest extends QueueScenario {
         assertThat(state.figures().keysEstimate()).isBetween(400L, 500L);
         IntStream.range(0, 4).forEach(i -> pass(1));
         assertThat(state.figures().keysEstimate()).isZero();
+    }
+
+    @Test
+    void a_key_that_is_read_before_and_after_its_put_costs_the_same_whether_or_not_its_deletion_is_written() {
+        Operation get = Operation.newBuilder()
+                .setRange(RangeRequest.newBuilder().setKey(bytes("k/0")).setKeysOnly(true))
+                .build();
+        Command rewrite = txn(List.of(get, put("k/0", 1_000, 0), get));
+        fill("k/", 1, 0, 1_000);
+
+        run(delete("k/"));
+        long inTwoEntries = state.tables().work().total();
+        run(rewrite);
+        inTwoEntries += state.tables().work().total();
+        run(delete("k/"), rewrite);
+
+        assertThat(state.tables().work().total()).isEqualTo(inTwoEntries);
+    }
+
+    @Test
+    void ranges_at_an_earlier_revision_are_charged_for_the_new_keys_that_they_pass() {
+        state.tables().work().scaleDown(16);
+        List<Operation> operations = new ArrayList<>();
+        for (int i = 0; i < 500; i++) {
+            operations.add(put("k" + i, 0, 0));
+        }
+        operations.addAll(Collections.nCopies(
+                500,
+                Operation.newBuilder()
+                        .setRange(RangeRequest.newBuilder()
+                                .setKey(bytes("k"))
+                                .setRangeEnd(bytes("l"))
+                                .setRevision(state.revision()))
+                        .build()));
+
+        assertThat(refusalOf(txn(operations))).isEqualTo(ErrorCode.RESULT_TOO_LARGE);
     }
 
     @Test
@@ -227,6 +265,12 @@ class WorkBudgetTest extends QueueScenario {
                         .setKey(bytes(key))
                         .setValue(body(valueBytes))
                         .setTtlMs(ttlMillis))
+                .build();
+    }
+
+    private static Command txn(List<Operation> operations) {
+        return Command.newBuilder()
+                .setTxn(TxnRequest.newBuilder().addAllSuccess(operations))
                 .build();
     }
 

@@ -102,6 +102,24 @@ class StoreBatchTest {
         }
     }
 
+    @Test
+    void a_batch_can_exceed_two_gibibytes() {
+        StoreBatch large = new StoreBatch(new int[Family.values().length], new byte[64]);
+        byte[] row = new byte[1 << 20];
+        for (int i = 0; i < 32; i++) {
+            large.put(Family.LATEST, new byte[] {(byte) i}, row);
+        }
+        large.delete(Family.LATEST, new byte[300_000]);
+        StoreBatch all = new StoreBatch(new int[Family.values().length], new byte[64]);
+
+        // They share their chunks.
+        for (int i = 0; i < 65; i++) {
+            all.append(large);
+        }
+
+        assertThat(all.sizeBytes()).isGreaterThan(Integer.MAX_VALUE);
+    }
+
     /** A batch that leaves so many bytes of its buffer. */
     private static StoreBatch leaving(int unused) {
         int size =
