@@ -2,14 +2,11 @@ package io.ratiskv.sync.internal.row;
 
 import io.ratiskv.client.Bytes;
 import io.ratiskv.sync.internal.sql.Column;
-import io.ratiskv.sync.internal.sql.Database;
 import io.ratiskv.sync.internal.sql.Dialect;
 import io.ratiskv.sync.internal.sql.Json;
 import io.ratiskv.sync.internal.sql.Kind;
 import io.ratiskv.sync.internal.sql.Session;
 import io.ratiskv.sync.internal.sql.TableInfo;
-import java.sql.SQLException;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -105,20 +102,6 @@ public record RowValues(Dialect dialect, List<Column> columns) {
     public static IllegalArgumentException misfit(Column column, String reason) {
         return new IllegalArgumentException(
                 "the value does not fit column " + column.name() + " of type " + column.type() + ": " + reason);
-    }
-
-    /** Returns why the type of a column rejects its value, if one does. */
-    public static Optional<String> explain(Database database, Collection<Session.Value> values) throws SQLException {
-        for (Session.Value value : values) {
-            String text = value.canonical();
-            Optional<String> reason = text == null
-                    ? Optional.empty()
-                    : database.rejection(session -> session.dialect().probe(session, value.column(), text));
-            if (reason.isPresent()) {
-                return Optional.ofNullable(misfit(value.column(), reason.get()).getMessage());
-            }
-        }
-        return Optional.empty();
     }
 
     /** Changes whenever the columns or their types do. */

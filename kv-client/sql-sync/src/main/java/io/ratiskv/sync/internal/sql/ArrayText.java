@@ -51,9 +51,7 @@ public final class ArrayText {
             return fromJson(json);
         }
         String text = json instanceof String string ? string : Json.write(json).utf8();
-        return json == Json.Null.NULL
-                ? "NULL"
-                : '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+        return json == Json.Null.NULL ? "NULL" : Literals.quote(text);
     }
 
     /** Returns whether an array and a JSON value have the same elements, without converting one into the other. */

@@ -7,6 +7,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -102,6 +103,11 @@ public sealed interface Dialect permits PostgresDialect, MysqlDialect {
 
     /** Returns the table's definition; empty if it does not exist or the user cannot see it. */
     Optional<TableInfo> describe(Session session, TableName table) throws SQLException;
+
+    /** Returns the shapes of those columns that can change a value in ways that {@link Column#checkFits} does not know. */
+    default Map<Column, TypeShape> shapes(Session session, TableName table, List<Column> columns) throws SQLException {
+        return Map.of();
+    }
 
     /** Returns whether the table, which the transaction has read, was truncated or rewritten after its snapshot began. */
     boolean isRewritten(Session session, TableName table) throws SQLException;

@@ -9,6 +9,7 @@ import java.time.YearMonth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -281,6 +282,11 @@ final class PostgresDialect implements Dialect {
             // Every type has functions for text input and output.
             default -> Kind.OTHER;
         };
+    }
+
+    @Override
+    public Map<Column, TypeShape> shapes(Session session, TableName table, List<Column> columns) throws SQLException {
+        return PostgresShapes.read(session, table, columns);
     }
 
     /** The query sees pg_class in the snapshot, and the functions see it as it is now. */

@@ -13,11 +13,13 @@ import io.ratiskv.sync.internal.sql.Column;
 import io.ratiskv.sync.internal.sql.Database;
 import io.ratiskv.sync.internal.state.StoreCalls;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,11 +33,22 @@ public record TableComparison(KvClient db, Database database, KeyedTable table, 
     private static final String ROWS = "rows ";
     private static final String KEYS = "keys ";
 
+    /** Bounds the values that wait for {@link Rule#refine}. */
+    private static final int UNREFINED_BYTES_MAX = 2 * 1024 * 1024;
+
+    /** A row and the value of its key. */
+    public record Pair(Bytes key, KeyedTable.Row row, Bytes value) {}
+
     /** How a row and a value are compared. */
     @FunctionalInterface
     public interface Rule {
         /** Returns how they differ; empty if they are equal. */
         Optional<String> difference(Bytes key, KeyedTable.Row row, Bytes value);
+
+        /** Returns the rule that has the last word on these pairs, which differ by this one. It may query the database. */
+        default Rule refine(List<Pair> differing) throws SQLException {
+            return this;
+        }
     }
 
     /** Starts to compare the table with the store at a revision, or with its latest state if the revision is 0. */
@@ -134,10 +147,20 @@ public record TableComparison(KvClient db, Database database, KeyedTable table, 
     public Map<Bytes, String> mismatches(List<Bytes> keys, Map<Bytes, KeyedTable.Row> rows, long revision)
             throws SQLException {
         Map<Bytes, String> reasons = new LinkedHashMap<>();
+        List<Pair> unrefined = new ArrayList<>();
+        AtomicLong bytes = new AtomicLong();
         StoreCalls.forEach(db, keys, revision, (key, value) -> {
             KeyedTable.Row row = rows.get(key);
             if (row != null && value != null) {
-                rule.difference(key, row, value).ifPresent(reason -> reasons.put(key, reason));
+                rule.difference(key, row, value).ifPresent(reason -> {
+                    reasons.put(key, reason);
+                    unrefined.add(new Pair(key, row, value));
+                    bytes.addAndGet(value.length());
+                });
+                if (bytes.get() > UNREFINED_BYTES_MAX) {
+                    refine(unrefined, reasons);
+                    bytes.set(0);
+                }
             } else if (row != null) {
                 reasons.put(key, "the row has no key in the store");
             } else if (value != null) {
@@ -149,6 +172,19 @@ public record TableComparison(KvClient db, Database database, KeyedTable table, 
                                         + table.keys().names());
             }
         });
+        refine(unrefined, reasons);
         return reasons;
+    }
+
+    /** Corrects the reasons of the pairs, and empties their list. */
+    private void refine(List<Pair> pairs, Map<Bytes, String> reasons) throws SQLException {
+        Rule refined = rule.refine(pairs);
+        if (!refined.equals(rule)) {
+            for (Pair pair : pairs) {
+                refined.difference(pair.key(), pair.row(), pair.value())
+                        .ifPresentOrElse(reason -> reasons.put(pair.key(), reason), () -> reasons.remove(pair.key()));
+            }
+        }
+        pairs.clear();
     }
 }

@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +46,10 @@ record ColumnSurvey(
 
     /** @param doubt why the row need not have been written from this value; empty if it was */
     private record Pair(Bytes key, KeyedTable.Row row, Bytes value, long revision, String doubt) {}
+
+    private interface PairVisitor {
+        void visit(Pair pair) throws SQLException;
+    }
 
     static ColumnSurvey of(KvClient db, Database database, TargetTable target, boolean isUnrecorded)
             throws SQLException {
@@ -90,25 +93,30 @@ record ColumnSurvey(
         Map<Column, String> problems = new HashMap<>();
         scan(
                 row -> hasData.values().stream().anyMatch(test -> test.test(row)),
-                pair -> hasData.forEach((column, test) -> {
-                    if (!problems.containsKey(column) && test.test(pair.row()) && !isExplained(pair, column)) {
-                        problems.put(column, problem(pair, column));
+                pair -> {
+                    for (Map.Entry<Column, Predicate<KeyedTable.Row>> test : hasData.entrySet()) {
+                        Column column = test.getKey();
+                        if (!problems.containsKey(column)
+                                && test.getValue().test(pair.row())
+                                && !isExplained(pair, column)) {
+                            problems.put(column, problem(pair, column));
+                        }
                     }
-                }),
+                },
                 () -> hasData.isEmpty() || !problems.isEmpty());
         return problems;
     }
 
-    private boolean isExplained(Pair pair, Column column) {
+    private boolean isExplained(Pair pair, Column column) throws SQLException {
         if (isUnrecorded
                 ? target.mapping().filledBy(pair.value()).contains(column)
-                : target.isCopyOf(pair.row(), column, pair.value())) {
+                : target.isCopyOf(database, pair.row(), column, pair.value())) {
             return true;
         }
         if (pair.doubt().isEmpty()) {
             return false;
         }
-        if (isUnrecorded && target.isOutdated(pair.row(), pair.value())) {
+        if (isUnrecorded && target.isOutdated(database, pair.row(), pair.value())) {
             return true;
         }
         Optional<KeyValue> version = db.get(pair.key());
@@ -119,7 +127,7 @@ record ColumnSurvey(
             return true;
         }
         for (int i = 0; i < VERSIONS_MAX && version.isPresent(); i++) {
-            if (target.isCopyOf(pair.row(), column, version.get().value())) {
+            if (target.isCopyOf(database, pair.row(), column, version.get().value())) {
                 return true;
             }
             version = StoreCalls.previous(db, version.get());
@@ -139,7 +147,7 @@ record ColumnSurvey(
     }
 
     /** Visits the wanted rows with their values at the bookmark, or with their latest if those are not available. */
-    private void scan(Predicate<KeyedTable.Row> isWanted, Consumer<Pair> visitor, BooleanSupplier isDone)
+    private void scan(Predicate<KeyedTable.Row> isWanted, PairVisitor visitor, BooleanSupplier isDone)
             throws SQLException {
         Bytes last = null;
         while (!isDone.getAsBoolean()) {
@@ -169,11 +177,11 @@ record ColumnSurvey(
         }
     }
 
-    private static StoreCalls.Visitor pairing(Chunk chunk, String doubt, Consumer<Pair> visitor) {
+    private static StoreCalls.Visitor pairing(Chunk chunk, String doubt, PairVisitor visitor) {
         return (key, value) -> {
             KeyedTable.Row row = chunk.rows().rows().get(key);
             if (row != null && value != null) {
-                visitor.accept(new Pair(key, row, value, chunk.revision(), doubt));
+                visitor.visit(new Pair(key, row, value, chunk.revision(), doubt));
             }
         };
     }

@@ -7,7 +7,9 @@ import io.ratiskv.sync.Differences;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.capture.SourceLookup;
 import io.ratiskv.sync.internal.job.Worker;
+import io.ratiskv.sync.internal.row.KeyedTable;
 import io.ratiskv.sync.internal.sql.Database;
+import io.ratiskv.sync.internal.sql.Session;
 import io.ratiskv.sync.internal.state.Bookmark;
 import io.ratiskv.sync.internal.state.JobKeys;
 import io.ratiskv.sync.internal.state.StoreCalls;
@@ -22,16 +24,48 @@ import java.util.function.LongConsumer;
 
 /** Tells how a follower's table differs from its prefix. A row is in flight if it equals the store at the bookmark. */
 public final class FollowerVerification {
+    /** {@link TargetTable#difference} or {@link TargetTable#damage}. */
+    private interface Check {
+        Optional<String> apply(KeyedTable.Row row, Bytes value, TargetTable.Notations notations);
+    }
+
+    /** Compares texts first, and asks the database only about the fields that may be in another notation. */
+    private record ByValue(Database database, TargetTable target, Check check, TargetTable.Notations notations)
+            implements TableComparison.Rule {
+        @Override
+        public Optional<String> difference(Bytes key, KeyedTable.Row row, Bytes value) {
+            return check.apply(row, value, notations);
+        }
+
+        @Override
+        public TableComparison.Rule refine(List<TableComparison.Pair> differing) throws SQLException {
+            List<Session.Value> undecided = differing.stream()
+                    .flatMap(pair -> target.undecided(pair.row(), pair.value()).stream())
+                    .toList();
+            return undecided.isEmpty()
+                    ? this
+                    : new ByValue(database, target, check, target.notations(database, undecided));
+        }
+    }
+
     private FollowerVerification() {}
 
     static TableComparison comparison(KvClient db, Database database, TargetTable target) {
         return new TableComparison(
-                db, database, target.rows(), target.info().key(), (key, row, value) -> target.difference(row, value));
+                db,
+                database,
+                target.rows(),
+                target.info().key(),
+                new ByValue(database, target, target::difference, TargetTable.Notations.NONE));
     }
 
     static TableComparison continuous(KvClient db, Database database, TargetTable target) {
         return new TableComparison(
-                db, database, target.rows(), target.info().key(), (key, row, value) -> target.damage(row, value));
+                db,
+                database,
+                target.rows(),
+                target.info().key(),
+                new ByValue(database, target, target::damage, TargetTable.Notations.NONE));
     }
 
     static Differences run(KvClient db, Database database, String job, TargetTable target, LongConsumer progress)

@@ -259,7 +259,10 @@ final class TableContinuity {
             return target.rows().existing(session, key).isEmpty();
         }
         KeyedTable.Row row = target.rows().read(session, key).rows().get(known.key());
-        return row == null || target.damage(row, known.value().get()).isPresent();
+        Bytes value = known.value().get();
+        return row == null
+                || target.damage(row, value, target.notations(session, target.undecided(row, value)))
+                        .isPresent();
     }
 
     /** Records that the table has all these changes, which lead from one revision to the other. */

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.capture.SourceLookup;
+import io.ratiskv.sync.internal.follow.ExactValues;
 import io.ratiskv.sync.internal.follow.FieldMapping;
 import io.ratiskv.sync.internal.follow.SourceFit;
 import io.ratiskv.sync.internal.row.FieldNotes;
@@ -19,6 +20,7 @@ import io.ratiskv.sync.internal.sql.Digests;
 import io.ratiskv.sync.internal.sql.Json;
 import io.ratiskv.sync.internal.sql.Kind;
 import io.ratiskv.sync.internal.sql.Session;
+import io.ratiskv.sync.internal.sql.SetDialect;
 import io.ratiskv.sync.internal.sql.TableInfo;
 import io.ratiskv.sync.internal.sql.ValueComparison;
 import java.sql.SQLException;
@@ -37,9 +39,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the keys of a prefix to a follower's table, and verifies that the table holds exactly what was written. */
 public record TargetTable(
-        TableInfo info, KeyedTable rows, FieldMapping mapping, SourceLookup.Source source, FilledColumns filled) {
+        TableInfo info,
+        KeyedTable rows,
+        FieldMapping mapping,
+        ExactValues exact,
+        SourceLookup.Source source,
+        FilledColumns filled) {
     private static final int PREFIX_DIGITS = 16;
     private static final int COLUMNS_DIGITS = 32;
+
+    /** The texts that {@linkplain #undecided fields} have in their columns; see {@link ExactValues#storedTexts}. */
+    record Notations(Map<Session.Value, String> stored) {
+        static final Notations NONE = new Notations(Map.of());
+    }
 
     /** The database has rejected one of these changes, and the transaction must be rolled back. */
     private static final class Rejection extends SQLException {
@@ -96,6 +108,14 @@ public record TargetTable(
                 info,
                 new KeyedTable(info.name(), new RowKeys(settings.prefix(), key), values),
                 mapping,
+                new ExactValues(
+                        dialect.shapes(
+                                session,
+                                info.name(),
+                                values.columns().stream()
+                                        .filter(column -> !key.contains(column))
+                                        .toList()),
+                        false),
                 source,
                 filled);
     }
@@ -134,25 +154,25 @@ public record TargetTable(
     }
 
     /** Returns how a row differs from the value of its key; empty if it does not. */
-    Optional<String> difference(KeyedTable.Row row, Bytes value) {
-        return difference(row, value, fields -> differing(row, fields));
+    Optional<String> difference(KeyedTable.Row row, Bytes value, Notations notations) {
+        return compare(row, value, fields -> differing(row, fields, notations));
     }
 
     /**
      * Like {@link #difference}, for the checks that no operator has asked for. They do not reset a column that the job
      * does not list, and only note a number that a follower up to release 0.8 has rounded.
      */
-    Optional<String> damage(KeyedTable.Row row, Bytes value) {
-        return difference(
+    Optional<String> damage(KeyedTable.Row row, Bytes value, Notations notations) {
+        return compare(
                 row,
                 value,
-                fields -> differing(row, fields)
+                fields -> differing(row, fields, notations)
                         .filter(column -> fields.containsKey(column)
                                 ? !notesRounding(column, row.columns().get(column), fields.get(column))
                                 : !learnsColumns()));
     }
 
-    private Optional<String> difference(
+    private Optional<String> compare(
             KeyedTable.Row row, Bytes value, Function<Map<Column, Object>, Stream<Column>> comparison) {
         try {
             return row.isOversized()
@@ -167,29 +187,69 @@ public record TargetTable(
     }
 
     /** Returns whether a value has a field for the column, and the row holds that field. */
-    boolean isCopyOf(KeyedTable.Row row, Column column, Bytes value) {
+    boolean isCopyOf(Database database, KeyedTable.Row row, Column column, Bytes value) throws SQLException {
         Object field = mapping.fieldsOf(value).get(column);
-        return field != null && holds(row, column, field);
+        return field != null && holdsAll(database, row, Map.of(column, field));
     }
 
     /** Returns whether a row does not hold some field of a value. */
-    boolean isOutdated(KeyedTable.Row row, Bytes value) {
-        return !row.isOversized()
-                && mapping.fieldsOf(value).entrySet().stream()
-                        .anyMatch(field -> !holds(row, field.getKey(), field.getValue()));
+    boolean isOutdated(Database database, KeyedTable.Row row, Bytes value) throws SQLException {
+        return !row.isOversized() && !holdsAll(database, row, mapping.fieldsOf(value));
     }
 
-    private static boolean holds(KeyedTable.Row row, Column column, Object field) {
+    private boolean holdsAll(Database database, KeyedTable.Row row, Map<Column, Object> fields) throws SQLException {
+        Notations notations = notations(database, undecided(row, fields));
+        return fields.entrySet().stream().allMatch(field -> holds(row, field.getKey(), field.getValue(), notations));
+    }
+
+    /** Returns the fields that differ from the text of their column, and whose type only the database knows. */
+    List<Session.Value> undecided(KeyedTable.Row row, Bytes value) {
+        return row.columns().keySet().stream().anyMatch(this::hasUnknownNotations)
+                ? undecided(row, mapping.fieldsOf(value))
+                : List.of();
+    }
+
+    private List<Session.Value> undecided(KeyedTable.Row row, Map<Column, Object> fields) {
+        return fields.entrySet().stream()
+                .filter(field -> hasUnknownNotations(field.getKey())
+                        && field.getValue() != Json.Null.NULL
+                        && row.columns().containsKey(field.getKey())
+                        && !holds(row, field.getKey(), field.getValue(), Notations.NONE))
+                .map(field -> given(field.getKey(), field.getValue()))
+                .toList();
+    }
+
+    private boolean hasUnknownNotations(Column column) {
+        return column.kind() == Kind.OTHER
+                && !column.isEnum()
+                && SetDialect.of(rows.dialect()).isPostgres();
+    }
+
+    private static Session.Value given(Column column, Object field) {
+        return new Session.Value(column, Kind.OTHER.fromJson(field));
+    }
+
+    Notations notations(Session session, List<Session.Value> undecided) throws SQLException {
+        return new Notations(exact.storedTexts(session, undecided));
+    }
+
+    Notations notations(Database database, List<Session.Value> undecided) throws SQLException {
+        return undecided.isEmpty() ? Notations.NONE : database.transaction(session -> notations(session, undecided));
+    }
+
+    private static boolean holds(KeyedTable.Row row, Column column, Object field, Notations notations) {
         String stored = row.columns().get(column);
         return field == Json.Null.NULL
                 ? stored == null
-                : stored != null && ValueComparison.holds(column.kind(), stored, field);
+                : stored != null
+                        && (ValueComparison.holds(column.kind(), stored, field)
+                                || stored.equals(notations.stored().get(given(column, field))));
     }
 
-    private Stream<Column> differing(KeyedTable.Row row, Map<Column, Object> fields) {
+    private Stream<Column> differing(KeyedTable.Row row, Map<Column, Object> fields, Notations notations) {
         return mapping.columns().stream().filter(column -> {
             Object field = fields.get(column);
-            return field == null ? hasValue(row, column) && resets(column) : !holds(row, column, field);
+            return field == null ? hasValue(row, column) && resets(column) : !holds(row, column, field, notations);
         });
     }
 
@@ -263,14 +323,14 @@ public record TargetTable(
     private void write(Session session, Map<Bytes, Optional<Bytes>> changes) throws SQLException {
         List<Bytes> deleted = new ArrayList<>();
         Map<Bytes, Map<Column, Object>> fields = new LinkedHashMap<>();
-        List<Map<Column, Session.Value>> written = new ArrayList<>();
+        Map<Bytes, Map<Column, Session.Value>> written = new LinkedHashMap<>();
         changes.forEach((key, value) -> {
             try {
                 value.map(mapping::read)
                         .ifPresentOrElse(
                                 read -> {
                                     fields.put(key, read);
-                                    written.add(wanted(key, read));
+                                    written.put(key, wanted(key, read));
                                 },
                                 () -> deleted.add(key));
             } catch (IllegalArgumentException e) {
@@ -288,11 +348,20 @@ public record TargetTable(
             }
         }
         Map<List<Column>, List<List<Object>>> byColumns = new LinkedHashMap<>();
-        for (Map<Column, Session.Value> row : written) {
-            byColumns
-                    .computeIfAbsent(List.copyOf(row.keySet()), columns -> new ArrayList<>())
-                    .add(List.copyOf(row.values()));
-        }
+        ExactValues.Checked checked = exact.check(
+                session,
+                written.values().stream().flatMap(row -> row.values().stream()).toList());
+        written.forEach((key, row) -> {
+            try {
+                byColumns
+                        .computeIfAbsent(List.copyOf(row.keySet()), columns -> new ArrayList<>())
+                        .add(row.values().stream()
+                                .<Object>map(checked::parameter)
+                                .toList());
+            } catch (IllegalArgumentException e) {
+                throw blocked(key, String.valueOf(e.getMessage()));
+            }
+        });
         Dialect dialect = session.dialect();
         for (Map.Entry<List<Column>, List<List<Object>>> group : byColumns.entrySet()) {
             List<Column> overwritten = mapping.columns().stream()
@@ -309,14 +378,20 @@ public record TargetTable(
         List<Bytes> keys = List.copyOf(written.keySet());
         while (!keys.isEmpty()) {
             KeyedTable.Rows stored = rows.read(session, keys);
+            Notations notations = notations(
+                    session,
+                    stored.rows().entrySet().stream()
+                            .flatMap(row ->
+                                    undecided(row.getValue(), requireNonNull(written.get(row.getKey()))).stream())
+                            .toList());
             for (Bytes key : stored.keys()) {
                 KeyedTable.Row row = stored.rows().get(key);
                 if (row == null) {
                     requireDistinctKeys(session, keys);
                     throw blocked(key, "the primary key " + rows.keys().names() + " cannot hold it exactly");
                 }
-                Optional<Column> changed =
-                        differing(row, requireNonNull(written.get(key))).findFirst();
+                Optional<Column> changed = differing(row, requireNonNull(written.get(key)), notations)
+                        .findFirst();
                 if (changed.isPresent()) {
                     requireDistinctKeys(session, keys);
                     throw blocked(
@@ -406,7 +481,7 @@ public record TargetTable(
         if (reason.isPresent()) {
             Collection<Session.Value> values =
                     value.map(json -> wanted(key, mapping.read(json)).values()).orElse(List.of());
-            throw blocked(key, RowValues.explain(database, values).orElse(reason.get()));
+            throw blocked(key, exact.explain(database, values).orElse(reason.get()));
         }
     }
 

@@ -2,6 +2,7 @@ package io.ratiskv.sync.internal.follow.queue;
 
 import io.ratiskv.client.Bytes;
 import io.ratiskv.sync.internal.JobBlockedException;
+import io.ratiskv.sync.internal.follow.ExactValues;
 import io.ratiskv.sync.internal.follow.FieldMapping;
 import io.ratiskv.sync.internal.row.RowValues;
 import io.ratiskv.sync.internal.sql.Column;
@@ -24,7 +25,7 @@ import java.util.stream.Collectors;
  * Writes messages to the table of a queue's follower. A row cannot be read back, because the table needs no key and the
  * user no privilege to read it, so the numbers that the database would round are found in advance.
  */
-record MessageTargetTable(TableName name, RowValues values, FieldMapping mapping) {
+record MessageTargetTable(TableName name, RowValues values, FieldMapping mapping, ExactValues exact) {
     /** Rows are written when their messages reach this size, so that a batch is never in memory twice. */
     private static final int DECODED_BYTES_MAX = 1 << 20;
 
@@ -32,9 +33,6 @@ record MessageTargetTable(TableName name, RowValues values, FieldMapping mapping
     private static final Pattern LONG_NUMBER = Pattern.compile("[\\d.]{16}|\\d[eE][+-]?\\d");
 
     private static final Pattern FIXED_POINT = Pattern.compile("(?:float|double)\\(\\d+,(\\d+)\\).*");
-
-    /** PostgreSQL's types that are copied as text, and that round the numbers in it. */
-    private static final Pattern NUMBERS = Pattern.compile("money|(?:money|numeric\\(.*\\)|real|double precision)\\[]");
 
     /** @throws JobBlockedException with all reasons why the table cannot follow a queue */
     static MessageTargetTable read(Session session, FieldMapping.Rules rules) throws SQLException {
@@ -45,7 +43,8 @@ record MessageTargetTable(TableName name, RowValues values, FieldMapping mapping
         JobBlockedException.throwIfAny(problems);
         FieldMapping mapping = FieldMapping.of(rules, info, values.columns(), List.of(), problems);
         JobBlockedException.throwIfAny(problems);
-        return new MessageTargetTable(info.name(), values, mapping);
+        ExactValues exact = new ExactValues(session.dialect().shapes(session, info.name(), values.columns()), true);
+        return new MessageTargetTable(info.name(), values, mapping, exact);
     }
 
     /** @throws IllegalArgumentException if the body does not fit the table */
@@ -79,6 +78,8 @@ record MessageTargetTable(TableName name, RowValues values, FieldMapping mapping
      */
     private void insertRows(Session session, List<Map<Column, Session.Value>> rows) throws SQLException {
         Set<Column> used = rows.stream().flatMap(row -> row.keySet().stream()).collect(Collectors.toSet());
+        ExactValues.Checked checked = exact.check(
+                session, rows.stream().flatMap(row -> row.values().stream()).toList());
         List<Column> columns = List.of();
         List<List<Object>> run = new ArrayList<>();
         for (Map<Column, Session.Value> row : rows) {
@@ -93,7 +94,7 @@ record MessageTargetTable(TableName name, RowValues values, FieldMapping mapping
             }
             columns = own;
             run.add(own.stream()
-                    .<Object>map(column -> row.getOrDefault(column, new Session.Value(column, null)))
+                    .<Object>map(column -> checked.parameter(row.getOrDefault(column, new Session.Value(column, null))))
                     .toList());
         }
         if (!run.isEmpty()) {
@@ -106,7 +107,7 @@ record MessageTargetTable(TableName name, RowValues values, FieldMapping mapping
             Column column = value.column();
             String text = value.canonical();
             if (text != null && isRounded(session, column, text)) {
-                throw RowValues.misfit(column, "the database would round a number");
+                throw RowValues.misfit(column, ExactValues.ROUNDED);
             }
         }
     }
@@ -122,9 +123,6 @@ record MessageTargetTable(TableName name, RowValues values, FieldMapping mapping
                     .get(0);
             return !ValueComparison.holds(kind, stored, text);
         }
-        if (kind == Kind.OTHER && NUMBERS.matcher(column.type()).matches()) {
-            return isAnyRounded(session, column, text);
-        }
         if (kind != Kind.FLOAT && kind != Kind.DOUBLE) {
             return false;
         }
@@ -132,32 +130,5 @@ record MessageTargetTable(TableName name, RowValues values, FieldMapping mapping
         return !ValueComparison.holds(kind, kind.canonical(text), text)
                 || (fixed.matches()
                         && new BigDecimal(text).stripTrailingZeros().scale() > Integer.parseInt(fixed.group(1)));
-    }
-
-    private static boolean isAnyRounded(Session session, Column column, String text) throws SQLException {
-        String type = column.type();
-        String arrays = type.endsWith("[]")
-                ? "CAST(? AS " + type + "), CAST(? AS text[])"
-                : "ARRAY[CAST(? AS " + type + ")], ARRAY[CAST(? AS text)]";
-        Session.Value value = new Session.Value(column, text);
-        return session.list(
-                        "SELECT CAST(s AS text), g FROM unnest(" + arrays + ") AS t (s, g) WHERE g IS NOT NULL",
-                        row -> holds(type, row.getString(1), row.getString(2).strip()),
-                        value,
-                        value)
-                .contains(false);
-    }
-
-    private static boolean holds(String type, String stored, String given) {
-        if (type.startsWith("money")) {
-            // The symbols and separators depend on the server's locale.
-            return significantDigits(stored).equals(significantDigits(given));
-        }
-        Kind kind = type.startsWith("numeric") ? Kind.DECIMAL : type.startsWith("real") ? Kind.FLOAT : Kind.DOUBLE;
-        return ValueComparison.holds(kind, stored, given);
-    }
-
-    private static String significantDigits(String amount) {
-        return amount.replaceAll("\\D", "").replaceAll("^0+|(?<!0)0++$", "");
     }
 }

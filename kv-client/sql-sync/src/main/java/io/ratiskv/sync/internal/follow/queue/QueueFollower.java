@@ -22,7 +22,6 @@ import io.ratiskv.sync.internal.job.SetupChecks;
 import io.ratiskv.sync.internal.job.Ticker;
 import io.ratiskv.sync.internal.job.Worker;
 import io.ratiskv.sync.internal.row.FieldNotes;
-import io.ratiskv.sync.internal.row.RowValues;
 import io.ratiskv.sync.internal.settings.FollowSettings;
 import io.ratiskv.sync.internal.settings.TableRef;
 import io.ratiskv.sync.internal.sql.Column;
@@ -293,8 +292,10 @@ public final class QueueFollower implements Worker {
                 throw e;
             }
             Optional<String> column = messages.size() == 1
-                    ? RowValues.explain(
-                            database, target.decode(messages.get(0).body()).values())
+                    ? target.exact()
+                            .explain(
+                                    database,
+                                    target.decode(messages.get(0).body()).values())
                     : Optional.empty();
             return Optional.of(rejection(target, column.orElse(Dialect.message(e))));
         }
