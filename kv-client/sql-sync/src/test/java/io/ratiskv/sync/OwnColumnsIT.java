@@ -136,6 +136,79 @@ final class OwnColumnsIT {
                 .containsExactly("1|2", "null|-1"));
     }
 
+    private SteppedJob captureTwoRows(Engine engine, String copies) throws Exception {
+        tables = SyncedTables.on(
+                fixture,
+                engine,
+                copies,
+                "CREATE TABLE items (id INT PRIMARY KEY, n INT)",
+                "INSERT INTO items VALUES (1, 1), (2, 2)");
+        return tables.stepped(tables.capture()).drain();
+    }
+
+    private void migrateSource(SteppedJob capture, String statement, String newField) throws Exception {
+        tables.execute(statement);
+        capture.inspect()
+                .until(() -> assertThat(tables.stored().values()).allMatch(value -> value.contains(newField)))
+                .drain();
+    }
+
+    @OnEachDialect
+    void a_new_captured_column_for_a_column_with_data_blocks_until_it_is_ignored(Engine engine) throws Exception {
+        SteppedJob capture = captureTwoRows(engine, COPIES);
+        SteppedJob follower = tables.stepped(tables.follow()).load();
+        tables.execute("UPDATE copies SET own = 5 WHERE id = 2");
+
+        migrateSource(capture, "ALTER TABLE items ADD own INT", "own");
+
+        assertThatThrownBy(() -> tables.repair(tables.follow())).hasMessageContaining("column own ");
+        assertThat(follower.blocked()).contains("column own ", "setting ignore");
+        assertEqual(tables.repair(tables.follow().ignore("own")), 2);
+        assertThat(tables.copies()).containsExactly("1|1|null|0", "2|2|5|0");
+    }
+
+    @Test
+    void a_new_captured_column_blocks_a_follower_that_has_not_recorded_its_columns() throws Exception {
+        SteppedJob capture = captureTwoRows(
+                Engine.POSTGRESQL, "CREATE TABLE copies (id INT PRIMARY KEY, n INT, seen TIMESTAMP DEFAULT now())");
+        tables.stepped(tables.follow()).load().close();
+        fixture.db().delete(JobKeys.filledKey(tables.follow().name()));
+        tables.execute("UPDATE copies SET seen = '2000-01-01'");
+
+        migrateSource(capture, "ALTER TABLE items ADD seen TIMESTAMP", "seen");
+
+        assertThatThrownBy(() -> tables.repair(tables.follow())).hasMessageContaining("column seen ");
+        assertThat(tables.stepped(tables.follow()).blocked()).contains("column seen ");
+    }
+
+    @OnEachDialect
+    void adding_columns_to_the_target_and_then_to_the_source_needs_no_operator(Engine engine) throws Exception {
+        SteppedJob capture = captureTwoRows(engine, "CREATE TABLE copies (id INT PRIMARY KEY, n INT)");
+        tables.stepped(tables.follow()).load().close();
+        String columns = " ADD a INT, ADD b INT NOT NULL DEFAULT 7, ADD c TIMESTAMP(6) DEFAULT CURRENT_TIMESTAMP(6)";
+        tables.execute("ALTER TABLE copies" + columns, "INSERT INTO items VALUES (3, 3)");
+        capture.drain();
+        SteppedJob follower = tables.stepped(tables.follow()).load();
+
+        migrateSource(capture, "ALTER TABLE items" + columns, "'c'");
+
+        follower.until(
+                () -> assertThat(tables.copies()).isEqualTo(tables.database().rows("SELECT * FROM items ORDER BY id")));
+    }
+
+    @Test
+    void renaming_a_column_in_both_tables_does_not_block_the_follower() throws Exception {
+        SteppedJob capture = captureTwoRows(Engine.POSTGRESQL, COPIES);
+        tables.stepped(tables.follow()).load().close();
+        tables.execute("ALTER TABLE copies RENAME n TO m", "ALTER TABLE items RENAME n TO m");
+        tables.sync().resume(tables.capture(), TableSync.RowsInDoubt.SEND);
+
+        migrateSource(capture, "UPDATE items SET m = 9 WHERE id = 2", "'m'");
+
+        tables.stepped(tables.follow())
+                .until(() -> assertThat(tables.copies()).containsExactly("1|1|null|0", "2|9|null|0"));
+    }
+
     @Test
     void a_job_that_ignores_a_field_or_omits_its_column_releases_the_column() throws Exception {
         tables = SyncedTables.on(fixture, Engine.POSTGRESQL, COPIES);

@@ -147,13 +147,7 @@ public record FieldMapping(
 
     /** Like {@link #read}, but does not check the value. */
     public Map<Column, Object> fieldsOf(Bytes json) {
-        Map<String, Object> fields;
-        try {
-            fields = Json.parseObject(json);
-        } catch (IllegalArgumentException e) {
-            // Reading the value reports this, with its key.
-            return Map.of();
-        }
+        Map<String, Object> fields = fieldsByName(json);
         Map<String, String> names =
                 match(rules.settings(), fields.keySet(), table).fieldOfColumn();
         Map<Column, Object> values = new LinkedHashMap<>();
@@ -163,6 +157,26 @@ public record FieldMapping(
                     .ifPresent(field -> values.put(column, field));
         }
         return values;
+    }
+
+    /** Returns the fields of a value that the capture no longer has; none if its schema is not known. */
+    public List<Object> lostFieldsOf(Bytes json) {
+        return rules.source()
+                .map(source -> namesOf(source.fields()))
+                .map(current -> fieldsByName(json).entrySet().stream()
+                        .filter(field -> !current.contains(field.getKey()))
+                        .map(Map.Entry::getValue)
+                        .toList())
+                .orElse(List.of());
+    }
+
+    private static Map<String, Object> fieldsByName(Bytes json) {
+        try {
+            return Json.parseObject(json);
+        } catch (IllegalArgumentException e) {
+            // Reading the value reports this, with its key.
+            return Map.of();
+        }
     }
 
     /** A string that no capture describes as text may be a decimal, for which JSON has no other exact form. */

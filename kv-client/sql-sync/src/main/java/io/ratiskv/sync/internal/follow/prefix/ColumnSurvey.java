@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -73,8 +74,34 @@ record ColumnSurvey(
         return target.mapping().columns().stream().filter(filled::contains).toList();
     }
 
-    /** Returns a problem for some of the columns with data that no value explains; empty if none has such data. */
-    Map<Column, String> sharedColumns(List<Column> columns) throws SQLException {
+    /**
+     * Returns the columns that the capture has a field for, except those that it has gained since the rows were
+     * written. This usually reads one chunk.
+     */
+    List<Column> capturedColumns() throws SQLException {
+        List<Column> captured = target.mapping().columns().stream()
+                .filter(target.mapping().sources()::containsKey)
+                .toList();
+        Set<Column> unseen = new HashSet<>(captured);
+        AtomicBoolean hasRows = new AtomicBoolean();
+        scan(
+                _ -> true,
+                pair -> {
+                    hasRows.set(true);
+                    unseen.removeAll(target.mapping().filledBy(pair.value()));
+                },
+                unseen::isEmpty);
+        return captured.stream()
+                .filter(column -> !(hasRows.get() && unseen.contains(column)))
+                .toList();
+    }
+
+    /**
+     * Returns a problem for some of the columns with data that no value explains; empty if none has such data.
+     *
+     * @param isMigrated whether a column was probably added for its field, so that a computed default is not data
+     */
+    Map<Column, String> sharedColumns(List<Column> columns, Predicate<Column> isMigrated) throws SQLException {
         Map<Column, Predicate<KeyedTable.Row>> hasData = new HashMap<>();
         for (Column column : columns) {
             Optional<String> constant = column.hasDefault()
@@ -82,7 +109,7 @@ record ColumnSurvey(
                             .constantDefault(session, target.info().name(), column))
                     : Optional.empty();
             // A computed default cannot be told from data, and a follower has stored it for each missing field.
-            if (!(isUnrecorded && column.hasDefault() && constant.isEmpty())) {
+            if (!((isUnrecorded || isMigrated.test(column)) && column.hasDefault() && constant.isEmpty())) {
                 String unset = constant.map(column.kind()::canonical).orElse(null);
                 hasData.put(column, row -> {
                     String stored = row.columns().get(column);

@@ -24,8 +24,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The columns that the values of a prefix have had a field for. Without a list of columns or a capture's schema, this
- * tells a field that was removed, whose column is reset, from a column that belongs to the application.
+ * The columns that the values of a prefix have had a field for, unless the job lists its columns. This keeps a new field
+ * from overwriting a column of the application. Without a capture's schema, it also tells a field that was removed,
+ * whose column is reset, from such a column.
  *
  * <p>The list is a key in the store. A column enters it after a {@link ColumnSurvey} has found no data of the
  * application in it, and before the first row with its field commits. It leaves when the job ignores its field, or lists
@@ -39,6 +40,9 @@ public final class FilledColumns {
     private final FollowSettings follow;
     private final String key;
     private final Set<String> names = new TreeSet<>();
+
+    /** The columns of the table when the list was first made; empty until it is loaded. */
+    private List<String> original = List.of();
 
     /** The columns that the current transaction fills for the first time. */
     private List<String> proposed = List.of();
@@ -58,7 +62,7 @@ public final class FilledColumns {
         return names.contains(column.name()) || proposed.contains(column.name());
     }
 
-    /** Returns whether no value can add a column to the list. */
+    /** Returns whether no value can add a column that would be reset. */
     boolean isComplete(TargetTable target) {
         return !target.learnsColumns()
                 || unlisted(target, target.mapping().columns()).isEmpty();
@@ -77,14 +81,24 @@ public final class FilledColumns {
      * @throws JobBlockedException if the application seems to write a column that some values fill
      */
     void load(Database database, TargetTable target) throws SQLException {
-        if (target.learnsColumns() && read().names().isEmpty() && !isKnown) {
+        if (!target.takesColumns()) {
+            return;
+        }
+        read();
+        if (original.isEmpty() && !target.learnsColumns()) {
+            unlisted(target, ColumnSurvey.of(db, database, target, true).capturedColumns())
+                    .forEach(column -> names.add(column.name()));
+        } else if (!isKnown) {
             ColumnSurvey survey = ColumnSurvey.of(db, database, target, !wasRecorded);
             List<Column> found = unlisted(target, survey.filledColumns());
             if (survey.bookmark().isPresent()) {
                 requireUnshared(survey, found);
             }
             found.forEach(column -> names.add(column.name()));
-            isKnown = true;
+        }
+        isKnown = true;
+        if (original.isEmpty()) {
+            original = target.info().columns().stream().map(Column::name).toList();
         }
     }
 
@@ -94,19 +108,22 @@ public final class FilledColumns {
      * @throws JobBlockedException if the application seems to write one of them
      */
     void propose(Database database, TargetTable target, Collection<Optional<Bytes>> values) throws SQLException {
-        if (!isComplete(target)) {
+        if (!target.takesColumns()
+                || unlisted(target, target.mapping().columns()).isEmpty()) {
+            return;
+        }
+        List<Column> filled = values.stream()
+                .flatMap(Optional::stream)
+                .flatMap(value -> target.mapping().filledBy(value).stream())
+                .distinct()
+                .toList();
+        if (target.learnsColumns() || !unlisted(target, filled).isEmpty()) {
             store();
-            List<Column> found = unlisted(
-                    target,
-                    values.stream()
-                            .flatMap(Optional::stream)
-                            .flatMap(value -> target.mapping().filledBy(value).stream())
-                            .distinct()
-                            .toList());
-            if (!found.isEmpty()) {
-                requireUnshared(ColumnSurvey.of(db, database, target, false), found);
-                proposed = found.stream().map(Column::name).toList();
-            }
+        }
+        List<Column> found = unlisted(target, filled);
+        if (!found.isEmpty()) {
+            requireUnshared(ColumnSurvey.of(db, database, target, false), found);
+            proposed = found.stream().map(Column::name).toList();
         }
     }
 
@@ -123,7 +140,8 @@ public final class FilledColumns {
     }
 
     private void requireUnshared(ColumnSurvey survey, List<Column> columns) throws SQLException {
-        Map<Column, String> problems = survey.sharedColumns(columns);
+        Map<Column, String> problems = survey.sharedColumns(
+                columns, column -> !survey.target().learnsColumns() && !original.contains(column.name()));
         if (!problems.isEmpty()) {
             // The data may be from another process, which has added the column during the survey.
             read();
@@ -139,9 +157,9 @@ public final class FilledColumns {
      * its columns, deletes the list, because the application may take over the others.
      */
     void save(TargetTable target) {
-        if (target.learnsColumns()) {
+        if (target.takesColumns()) {
             store();
-        } else if (!follow.columns().isEmpty() && db.get(key).isPresent()) {
+        } else if (db.get(key).isPresent()) {
             StoreCalls.commit(db, Txn.of(Delete.key(key)));
         }
     }
@@ -161,7 +179,8 @@ public final class FilledColumns {
     }
 
     private boolean replace(long revision, List<String> columns) {
-        Bytes value = Json.write(Map.of("prefix", follow.prefix(), "ignored", follow.ignored(), "columns", columns));
+        Bytes value = Json.write(Map.of(
+                "prefix", follow.prefix(), "ignored", follow.ignored(), "columns", columns, "original", original));
         return StoreCalls.commit(
                         db, Txn.when(Compare.modRevision(key).equalTo(revision)).then(Put.of(Bytes.of(key), value)))
                 .succeeded();
@@ -184,7 +203,13 @@ public final class FilledColumns {
                 return Optional.empty();
             }
             wasRecorded = true;
-            boolean isCurrent = follow.ignored().equals(fields.get("ignored"));
+            boolean hasOriginal = fields.containsKey("original");
+            if (hasOriginal) {
+                original = Json.array(fields.get("original")).stream()
+                        .map(Json::string)
+                        .toList();
+            }
+            boolean isCurrent = hasOriginal && follow.ignored().equals(fields.get("ignored"));
             columns.stream().filter(column -> isCurrent || !isIgnored(column)).forEach(names::add);
             return isCurrent ? Optional.of(columns) : Optional.empty();
         } catch (IllegalArgumentException e) {

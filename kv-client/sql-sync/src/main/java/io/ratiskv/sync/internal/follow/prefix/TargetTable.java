@@ -138,9 +138,14 @@ public record TargetTable(
         return !session.any("SELECT 1 FROM " + session.name(info.name()) + " LIMIT 1");
     }
 
+    /** Returns whether a column passes to the follower when the source gains its field; see {@link FilledColumns}. */
+    boolean takesColumns() {
+        return mapping.rules().settings().columns().isEmpty();
+    }
+
     /** Returns whether only the values tell which columns the follower writes; see {@link FilledColumns}. */
     boolean learnsColumns() {
-        return source.schema().isEmpty() && mapping.rules().settings().columns().isEmpty();
+        return source.schema().isEmpty() && takesColumns();
     }
 
     /**
@@ -148,9 +153,7 @@ public record TargetTable(
      * so any other column is the application's unless the job lists it.
      */
     private boolean resets(Column column) {
-        return learnsColumns()
-                ? filled.contains(column)
-                : !mapping.rules().settings().columns().isEmpty();
+        return learnsColumns() ? filled.contains(column) : !takesColumns();
     }
 
     /** Returns how a row differs from the value of its key; empty if it does not. */
@@ -186,10 +189,18 @@ public record TargetTable(
         }
     }
 
-    /** Returns whether a value has a field for the column, and the row holds that field. */
+    /**
+     * Returns whether the row holds the value's field for the column. If there is none, a field that the capture has
+     * lost counts, because the column may have been renamed in both tables.
+     */
     boolean isCopyOf(Database database, KeyedTable.Row row, Column column, Bytes value) throws SQLException {
-        Object field = mapping.fieldsOf(value).get(column);
-        return field != null && holdsAll(database, row, Map.of(column, field));
+        Object own = mapping.fieldsOf(value).get(column);
+        for (Object field : own == null ? mapping.lostFieldsOf(value) : List.of(own)) {
+            if (holdsAll(database, row, Map.of(column, field))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns whether a row does not hold some field of a value. */
