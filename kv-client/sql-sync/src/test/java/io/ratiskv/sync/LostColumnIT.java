@@ -1,16 +1,21 @@
 package io.ratiskv.sync;
 
 import static io.ratiskv.sync.SyncedTables.assertEqual;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ratiskv.sync.internal.state.JobKeys;
+import java.io.ByteArrayOutputStream;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A capture of all columns whose table loses one, which followers would reset in every row. */
+/** A capture of all columns whose table loses one, which followers would stop updating. */
 final class LostColumnIT {
     private static final String ROW = "{'id':1,'n':7}";
 
@@ -82,6 +87,24 @@ final class LostColumnIT {
         tables.execute("ALTER TABLE items ADD m INT DEFAULT 6");
         capture.drain();
         assertEqual(tables.repair(tables.capture()), 1);
+    }
+
+    @Test
+    void resuming_warns_that_followers_keep_the_last_values() throws Exception {
+        load(Engine.POSTGRESQL);
+        tables.execute("ALTER TABLE items DROP n");
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        StreamHandler handler = new StreamHandler(log, new SimpleFormatter());
+        Logger logger = Logger.getLogger("io.ratiskv.sync");
+        logger.addHandler(handler);
+        try {
+            resume(tables.capture());
+        } finally {
+            logger.removeHandler(handler);
+            handler.close();
+        }
+
+        assertThat(log.toString(UTF_8)).contains("continues without column n, which keeps its last values");
     }
 
     @Test

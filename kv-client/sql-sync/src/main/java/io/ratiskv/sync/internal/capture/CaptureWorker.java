@@ -342,7 +342,8 @@ public final class CaptureWorker implements VerifiableWorker {
                 System.getLogger("io.ratiskv.sync")
                         .log(
                                 Level.WARNING,
-                                "capture {0} continues without column {1}, which its followers reset",
+                                "capture {0} continues without column {1}, which keeps its last values in the tables of"
+                                        + " the followers that do not list it and may read the schema",
                                 capture.name(),
                                 column);
             }
