@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** On PostgreSQL, both kinds of follower store a value in any notation of its type, and refuse one that would change. */
+/** On PostgreSQL, both kinds of follower store a value in any notation, and refuse one that would change. */
 final class FollowerValuesIT {
     private static final String ROUNDED = "would round";
     private static final String NO_AMOUNT = "plain number";

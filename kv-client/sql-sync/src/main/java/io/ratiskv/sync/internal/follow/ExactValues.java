@@ -43,8 +43,8 @@ public record ExactValues(Map<Column, TypeShape> shapes, boolean roundsTimes) {
     private static final String GIVEN = "unnest(CAST(CAST(? AS text) AS text[])) WITH ORDINALITY u (given, place)";
 
     /**
-     * How the database reads a scalar. The input of {@code money} depends on {@code lc_monetary}, and skips what it does
-     * not expect, so it takes 12.34 for 1234 in some locales, and 1,5 for 15 in others. Only the two other forms are safe.
+     * How the database reads a scalar. The input of {@code money} depends on {@code lc_monetary}, and skips what it
+     * does not expect, so it takes 12.34 for 1234 in some locales, and 1,5 for 15 in others.
      */
     private enum Reading {
         DIRECT,

@@ -104,7 +104,7 @@ public sealed interface Dialect permits PostgresDialect, MysqlDialect {
     /** Returns the table's definition; empty if it does not exist or the user cannot see it. */
     Optional<TableInfo> describe(Session session, TableName table) throws SQLException;
 
-    /** Returns the shapes of those columns that can change a value in ways that {@link Column#checkFits} does not know. */
+    /** Returns the shapes of the columns that can change a value although {@link Column#checkFits} accepts it. */
     default Map<Column, TypeShape> shapes(Session session, TableName table, List<Column> columns) throws SQLException {
         return Map.of();
     }

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Locates the scalars in a value of a PostgreSQL type that the database can change without an error when it stores them.
+ * Locates the scalars in a value of a PostgreSQL type that the database can silently change when it stores them.
  * A domain has the shape of its base type. A shape does not validate a literal, because the database does.
  */
 public sealed interface TypeShape {

@@ -45,7 +45,7 @@ public record TableComparison(KvClient db, Database database, KeyedTable table, 
         /** Returns how they differ; empty if they are equal. */
         Optional<String> difference(Bytes key, KeyedTable.Row row, Bytes value);
 
-        /** Returns the rule that has the last word on these pairs, which differ by this one. It may query the database. */
+        /** Returns the final rule for these pairs, which differ by this one. It may query the database. */
         default Rule refine(List<Pair> differing) throws SQLException {
             return this;
         }

@@ -24,9 +24,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The columns that the values of a prefix have had a field for, unless the job lists its columns. This keeps a new field
- * from overwriting a column of the application. Without a capture's schema, it also tells a field that was removed,
- * whose column is reset, from such a column.
+ * The columns that the values of a prefix have had a field for, unless the job lists its columns. This keeps a new
+ * field from overwriting a column of the application. Without a capture's schema, it also tells a field that was
+ * removed, whose column is reset, from such a column.
  *
  * <p>The list is a key in the store. A column enters it after a {@link ColumnSurvey} has found no data of the
  * application in it, and before the first row with its field commits. It leaves when the job ignores its field, or lists
