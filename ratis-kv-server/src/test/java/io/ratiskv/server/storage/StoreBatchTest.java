@@ -73,7 +73,7 @@ class StoreBatchTest {
                 large.put(family, bytes("last"), bytes("row"));
             }
             assertThat(large.buffer().length).isLessThan(StoreBatch.CONTIGUOUS_BYTES_MAX);
-            assertThat(large.sizeBytes()).isGreaterThan(rows * ROW_BYTES);
+            assertThat(large.sizeBytes()).isGreaterThan((long) rows * ROW_BYTES);
 
             store.writeLater(earlier, () -> {});
             store.writeLater(large, () -> {});
