@@ -44,6 +44,7 @@ final class LogicalRestoreIT {
         send("b");
         shop.execute(
                 "CREATE TABLE dump_kv_outbox AS SELECT * FROM kv_outbox",
+                "CREATE TABLE dump_kv_retention AS SELECT * FROM kv_retention",
                 "CREATE TABLE dump_kv_bookmarks AS SELECT * FROM kv_bookmarks");
         relay.drain();
         send("later");
@@ -177,6 +178,7 @@ final class LogicalRestoreIT {
                 .isZero();
         create("kv_");
         load("kv_bookmarks", "TRUE");
+        load("kv_retention", "TRUE");
         Awaitility.await().ignoreExceptions().untilAsserted(() -> {
             try (Connection sql = shop.begin()) {
                 service.send(sql, Message.to(shop.name()).body("new"));
@@ -184,6 +186,17 @@ final class LogicalRestoreIT {
             }
         });
         eventually(() -> assertThat(sent()).containsExactly("a", "b", "later", "new"));
+    }
+
+    @Test
+    void a_relay_that_starts_before_its_retention_row_is_loaded_does_not_create_it() throws Exception {
+        dumpAndRelay(Engine.POSTGRESQL);
+        shop.execute("DELETE FROM kv_retention");
+
+        relay = SteppedJob.of(fixture, new OutboxWorker(fixture.db(), outbox.settings()));
+
+        assertThat(relay.inspect().blocked()).contains("kv_retention is missing");
+        assertThat(shop.count("kv_retention")).isZero();
     }
 
     @Test

@@ -116,7 +116,7 @@ final class OutboxRetention implements RowRetention {
             throw e.isNameTaken() ? e : new JobBlockedException(e.getMessage() + PURPOSE, e);
         }
         retention.requireLoaded();
-        retention.row.createIfAbsent(database, bookmark);
+        retention.row.createIfAbsent(database, bookmark, creation);
         return retention;
     }
 

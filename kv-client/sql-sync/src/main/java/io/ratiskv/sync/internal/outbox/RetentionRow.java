@@ -5,6 +5,7 @@ import io.ratiskv.sync.internal.sql.Dialect;
 import io.ratiskv.sync.internal.sql.Session;
 import io.ratiskv.sync.internal.sql.TableName;
 import io.ratiskv.sync.internal.state.Bookmark;
+import io.ratiskv.sync.internal.state.CreationPolicy;
 import io.ratiskv.sync.internal.state.JobRow;
 import io.ratiskv.sync.internal.state.MessageLoss;
 import io.ratiskv.sync.internal.state.OwnTables;
@@ -55,10 +56,13 @@ final class RetentionRow {
     }
 
     /** The lock on the bookmark keeps other processes from inserting it too. */
-    void createIfAbsent(Database database, Bookmark bookmark) throws SQLException {
+    void createIfAbsent(Database database, Bookmark bookmark, CreationPolicy creation) throws SQLException {
         database.update(session -> {
             bookmark.lock(session);
             if (find(session).isEmpty()) {
+                if (creation.isKnown()) {
+                    throw creation.refusal("the row of job " + job + " in " + table);
+                }
                 session.update("INSERT INTO " + session.name(table) + " (name) VALUES (?)", job);
             }
         });
