@@ -124,7 +124,7 @@ final class SyncSetCommandIT {
         pipe(psql, offline("sync ddl sync.yaml billing-shop --tables").expect(0).out());
         Run tables = offline("sync ddl sync.yaml --tables --database shop").expect(0);
         assertThat(tables.out()).contains("-- Note: in invoices.gr\u00fcn?;;");
-        assertThat(tables.err()).contains("--style exact");
+        assertThat(tables.err()).contains("read the notes").doesNotContain("--style");
         assertThat(offline("sync ddl sync.yaml --tables --database shop --style exact")
                         .out())
                 .contains("`id` INT NOT NULL");
