@@ -5,12 +5,14 @@ import static io.ratiskv.release.memory.Container.MIB;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.ratiskv.client.Delete;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Range;
+import io.ratiskv.client.TooLargeException;
 import io.ratiskv.protocol.OpenSessionRequest;
 import io.ratiskv.protocol.OpenSessionResponse;
 import io.ratiskv.protocol.Operation;
@@ -130,16 +132,19 @@ class MemoryLimitIT {
     @ParameterizedTest(name = "{0} MiB")
     @MethodSource("limits")
     void a_member_with_a_full_cache_survives_a_delete_of_many_long_keys_and_values(long mebibytes) throws Exception {
-        int keys = 99_000;
+        // Each half nearly fills the budget of a command.
+        int keys = 90_000;
         String padding = "k".repeat(620);
         try (Pod leader = new Pod(image, directory, mebibytes * MIB, null, Map.of());
                 KvClient client = leader.client()) {
             leader.start("");
             leader.awaitReady();
-            Callers.run(keys, 128, i -> client.async().put("long/" + i + padding, padding));
+            Callers.run(keys, 128, i -> client.async().put("long/" + i % 2 + "/" + i + padding, padding));
             fillCache(leader, client, MemoryPlan.ofContainer(mebibytes * MIB));
 
-            assertThat(client.delete(Delete.prefix("long/")).deleted()).isEqualTo(keys);
+            assertThatThrownBy(() -> client.delete(Delete.prefix("long/"))).isInstanceOf(TooLargeException.class);
+            assertThat(client.delete(Delete.prefix("long/0/")).deleted()).isEqualTo(keys / 2);
+            assertThat(client.delete(Delete.prefix("long/1/")).deleted()).isEqualTo(keys / 2);
 
             assertThat(client.range(Range.prefix("long/")).entries()).isEmpty();
             leader.member.assertSurvived();
