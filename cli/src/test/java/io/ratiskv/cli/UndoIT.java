@@ -16,6 +16,7 @@ import io.ratiskv.client.OutOfSpaceException;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.Txn;
+import io.ratiskv.client.recipes.FencedLock;
 import io.ratiskv.server.testing.EmbeddedMember;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -123,7 +124,10 @@ final class UndoIT {
                 .contains("needs --fence");
         assertThat(run("undo jobs/1 --fence other/=1 --revisions " + wrong).out())
                 .contains("needs --fence");
-        run("undo jobs/1 --apply --fence 1 --revisions " + wrong).expect(0);
+        FencedLock lock = FencedLock.of(db, "locks/jobs", Duration.ofMinutes(10));
+        run("undo jobs/1 --apply --fence " + lock.lockAndGetFence() + " --revisions " + wrong)
+                .expect(0);
+        lock.unlock();
         assertThat(db.get("jobs/1")).isPresent();
         for (String window : List.of("--since 1h", "--revisions " + (wrong - 1))) {
             assertThat(run("undo jobs/1 " + window).expect(5).err())

@@ -50,7 +50,6 @@ final class Conversation {
     private static final String HASH = "hash";
     private static final long LEASE = 77;
     private static final long LEASE_MILLIS = 86_400_000;
-    private static final long TOKEN = 5;
 
     private Conversation() {}
 
@@ -114,7 +113,11 @@ final class Conversation {
         connection.callOrThrow(request().setPut(put("leased/a", "1").setLease(LEASE)));
         connection.callOrThrow(request()
                 .setProtect(ProtectRequest.newBuilder().setKey(utf8("guarded/")).setRangeEnd(utf8("guarded0"))));
-        connection.callOrThrow(fenced(TOKEN));
+        long token = connection
+                .callOrThrow(request().setPut(put("locks/a/" + LEASE, "").setLease(LEASE)))
+                .getPut()
+                .getRevision();
+        connection.callOrThrow(fenced(token));
         for (Member member : cluster.members()) {
             member.takeSnapshot(TIMEOUT);
         }
@@ -152,7 +155,7 @@ final class Conversation {
                                 LeaseTimeToLiveRequest.newBuilder().setId(LEASE).setKeys(true)));
         questions.put("leases", request().setLeaseList(LeaseListRequest.getDefaultInstance()));
         questions.put("protected", request().setProtectedRanges(ProtectedRangesRequest.getDefaultInstance()));
-        questions.put("stale-fence", fenced(TOKEN - 1));
+        questions.put("stale-fence", fenced(token - 1));
         questions.put("no-fence", request().setPut(put("guarded/a", "x")));
         questions.put(
                 "kept-answer",

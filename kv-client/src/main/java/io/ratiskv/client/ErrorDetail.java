@@ -21,6 +21,8 @@ public record ErrorDetail(Kind kind, Bytes subject) {
         GONE_DELIVERY,
         /** No lock has issued this fencing token. */
         UNISSUED_FENCE,
+        /** No lock is held with this fencing token. */
+        RELEASED_FENCE,
         /** The queue has received this message id before. */
         KNOWN_MESSAGE_ID,
         /** No binding of the topic matches this routing key. */

@@ -3,8 +3,8 @@ package io.ratiskv.client;
 import static java.util.Objects.requireNonNull;
 
 /**
- * A fencing token that accompanies a write. The store rejects the write with {@link FenceException} if a protected
- * range that it touches has already seen a higher token, which means that a newer lock holder has written to it.
+ * A fencing token that accompanies a write. The store rejects the write with {@link FenceException} unless the lock
+ * that issued the token is still held, or if a protected range that it touches has already seen a higher token.
  *
  * @param range the first key of the protected range; empty for every protected range that the write touches and that no
  *     other fence names

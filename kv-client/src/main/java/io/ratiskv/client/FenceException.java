@@ -2,7 +2,7 @@ package io.ratiskv.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when a write to a protected key has no fencing token or a stale one. Nothing was changed. */
+/** Thrown when a write has a stale fencing token, or none for a protected key. Nothing was changed. */
 public final class FenceException extends RejectedException {
     private static final long serialVersionUID = 1;
 
@@ -15,12 +15,12 @@ public final class FenceException extends RejectedException {
         this.newestToken = newestToken;
     }
 
-    /** Returns a protected key that the write would have changed. */
+    /** Returns a protected key that the write would have changed; if the lock is not held, the fence's range. */
     public Bytes key() {
         return key;
     }
 
-    /** Returns the highest token that the range has seen, or 0 if the write had no fence. */
+    /** Returns the highest token that the range has seen, or 0 if the write had no fence or its lock is not held. */
     public long newestToken() {
         return newestToken;
     }

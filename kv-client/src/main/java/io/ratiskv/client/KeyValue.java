@@ -11,8 +11,7 @@ import java.util.Optional;
  * @param modRevision the revision at which the key was last written
  * @param version the number of writes since the key was created, starting at 1
  * @param lease the lease that the key is attached to; 0 for none
- * @param expiresAt when the key's {@linkplain Put#withTtl time to live} ends, by the clock of the leader that set it;
- *     the key may be deleted later than that
+ * @param expiresAt when the key's {@linkplain Put#withTtl time to live} ends, by the clock of the leader that set it
  */
 public record KeyValue(
         Bytes key,

@@ -87,6 +87,7 @@ final class BackgroundTasks {
         PeriodicTask.aligned(timer, LAG_CHECK_MILLIS, "check for unresponsive members", silent::check);
         PeriodicTask.aligned(timer, LAG_CHECK_MILLIS, "log leader changes", leaderLog::check);
         PeriodicTask.aligned(timer, LEADER_CHECK_MILLIS, "check whether a leader is known", leaderless::check);
+        PeriodicTask.aligned(timer, LEADER_CHECK_MILLIS, "measure outages", on.outages()::check);
         Security security = on.preGroup().security();
         if (security != null) {
             RaftLinks links = raftLinks(security);

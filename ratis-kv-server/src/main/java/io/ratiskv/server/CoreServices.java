@@ -4,6 +4,8 @@ import io.ratiskv.protocol.platform.Threads;
 import io.ratiskv.server.apply.StateLimits;
 import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.consensus.LogClock;
+import io.ratiskv.server.consensus.NotAppendedException;
+import io.ratiskv.server.consensus.OutageMeter;
 import io.ratiskv.server.consensus.ReplicatedLog;
 import io.ratiskv.server.live.AppliedRelay;
 import io.ratiskv.server.monitoring.Observers;
@@ -33,7 +35,8 @@ record CoreServices(
         ScheduledExecutorService timer,
         RatisMember member,
         ReplicatedLog log,
-        LogClock clock) {
+        LogClock clock,
+        OutageMeter outages) {
     /** Starts Raft. */
     static CoreServices lay(
             ServerConfig config,
@@ -63,7 +66,21 @@ record CoreServices(
         member.tickedBy(entriesDue);
         ReplicatedLog log = parts.log(member);
         LogClock clock = parts.logClock(() -> member.state().get().logTimeMillis());
-        return new CoreServices(config, preGroup, parts, faults, stops, timer, member, log, clock);
+        OutageMeter outages = new OutageMeter(
+                member.leadership(),
+                clock,
+                System::currentTimeMillis,
+                preGroup.peers()::wallClockOf,
+                () -> countsOutages(member));
+        return new CoreServices(config, preGroup, parts, faults, stops, timer, member, log, clock, outages);
+    }
+
+    private static boolean countsOutages(RatisMember member) {
+        try {
+            return member.state().get().countsOutages();
+        } catch (NotAppendedException installing) {
+            return false; // This member is not the leader.
+        }
     }
 
     Observers observers() {

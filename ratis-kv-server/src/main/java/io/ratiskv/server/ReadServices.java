@@ -87,6 +87,7 @@ record ReadServices(
                 System::nanoTime,
                 on.observers().reads(),
                 roundsDue);
+        barrier.alsoAwait(on.outages()::countedIndex);
         roundsDue.runs("time out a read confirmation round", barrier::tick);
         LiveState state = on.member().state();
         AlarmClock readsDue = on.alarm(on.parts().readClock());

@@ -49,7 +49,9 @@ record WriteServices(FormatGate formats, WriteBatcher writes, SpaceMonitor space
                 command -> quotas.admit(command).and(() -> space.admitMessages(command)),
                 facts::copyCounter,
                 id -> ask(live, state -> state.leases().weightOf(id), 1),
-                () -> on.preGroup().history().idToStore(() -> hasGreetedAll(on)));
+                () -> on.preGroup().history().idToStore(() -> hasGreetedAll(on)),
+                on.outages()::holdsWrites,
+                on.outages()::offset);
         AlarmClock writesDue = on.alarm(System::nanoTime);
         WriteBatcher writes = new WriteBatcher(
                 on.log(),
@@ -62,6 +64,7 @@ record WriteServices(FormatGate formats, WriteBatcher writes, SpaceMonitor space
                 writeFacts,
                 writesDue);
         writesDue.runs("time out writes", writes::tick);
+        on.outages().proposeWith(writes::passTime);
         on.stops().push(writes::close);
         on.stops().push(space::close);
         return new WriteServices(formats, writes, space, quotas);

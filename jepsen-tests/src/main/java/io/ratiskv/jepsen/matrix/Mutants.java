@@ -72,10 +72,6 @@ final class Mutants {
                 Mutant.of("clock-unguarded", "log time follows a clock that jumps", "lease")
                         .under("clock-hour"),
                 Mutant.of("fence-unchecked", "a stale fencing token is accepted", "lock"),
-                Mutant.of("fence-not-persisted", "the newest fencing token is lost at a restart", "lock")
-                        // A killed member replays its log and so recovers the fencing token; one that shut down cleanly
-                        // does not.
-                        .under("rolling-restart"),
                 // Queues.
                 Mutant.of("queue-token-unchecked", "an outdated delivery may commit", "queue")
                         .seenBy("queue/once"),

@@ -172,7 +172,7 @@ public final class FencedLock {
     }
 
     /**
-     * Returns the current thread's fencing token, for writes to protected ranges: {@code db.withFences(lock.fence())}.
+     * Returns the current thread's fencing token, for the writes that need the lock: {@code db.withFences(lock.fence())}.
      *
      * @throws IllegalMonitorStateException if the current thread does not hold the lock
      */

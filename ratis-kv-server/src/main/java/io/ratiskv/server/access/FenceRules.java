@@ -39,6 +39,18 @@ public final class FenceRules {
         return null;
     }
 
+    /** The refusal of a token that no current holder has, from {@link LogFormat#HELD_FENCES} on. */
+    public static Error releasedToken(Fence fence) {
+        return Error.newBuilder()
+                .setCode(ErrorCode.FENCE_STALE)
+                .setKey(fence.getKey())
+                .setReason(Error.Reason.RELEASED_FENCE)
+                .setSubject(Long.toString(fence.getToken()))
+                .setMessage("nothing was changed: no lock is held with the fencing token " + fence.getToken()
+                        + "; if the lock was released or lost, acquire it again and use the new token")
+                .build();
+    }
+
     /** The refusal for a writer who tries to lift a protection that has no owner. */
     public static Error liftNeedsAdmin(ProtectRequest request) {
         return Error.newBuilder()

@@ -61,7 +61,7 @@ final class CommandApplier {
         this.access = new AccessCommands(tables, storeFormat);
         this.queues = new QueueCommands(tables, this::leaseExists, storeFormat, access::user);
         this.leases = new LeaseCommands(tables, access, storeFormat, queues::leaseEnded);
-        this.fences = new FenceCommands(tables.fences(), access);
+        this.fences = new FenceCommands(tables, access);
     }
 
     /** Advances log time: ends sessions and leases that are due. Called before the first command of each entry. */
@@ -228,6 +228,9 @@ final class CommandApplier {
             List<KeyChange> changes = txn.changes();
             seen = fences.check(command.getFencesList(), changes);
             leases.requireCapacity(changes);
+        }
+        if (storeFormat.getAsInt() >= LogFormat.HELD_FENCES) {
+            fences.requireHeld(command); // After the protected ranges, whose refusal names a key and the newer token.
         }
         work.charge(byteCounters.workPerChange() * txn.touchedKeys());
         expiringKeys.requireRoom(txn);

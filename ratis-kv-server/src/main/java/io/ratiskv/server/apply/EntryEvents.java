@@ -13,11 +13,13 @@ final class EntryEvents implements ChangeListener {
     private final RollingHash hash;
     private final ByteCounters byteCounters;
     private final ExpiringKeys expiringKeys;
+    private final HeldTokens heldTokens;
     private List<KeyChange> notWritten = new ArrayList<>();
 
     EntryEvents(RollingHash hash, Tables tables) {
         this.byteCounters = tables.byteCounters();
         this.expiringKeys = tables.expiringKeys();
+        this.heldTokens = tables.heldTokens();
         this.hash = hash;
     }
 
@@ -31,6 +33,7 @@ final class EntryEvents implements ChangeListener {
         hash.add(change.after().row());
         byteCounters.follow(change);
         expiringKeys.follow(change);
+        heldTokens.follow(change);
         notWritten.add(change);
     }
 

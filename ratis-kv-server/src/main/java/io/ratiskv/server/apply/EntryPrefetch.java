@@ -1,11 +1,8 @@
 package io.ratiskv.server.apply;
 
 import com.google.protobuf.ByteString;
-import io.ratiskv.protocol.Compare;
-import io.ratiskv.protocol.KeyRange;
 import io.ratiskv.protocol.Operation;
 import io.ratiskv.protocol.SendRequest;
-import io.ratiskv.protocol.TxnRequest;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.command.RangeMessages;
@@ -15,7 +12,6 @@ import io.ratiskv.server.queue.QueueRoutes;
 import io.ratiskv.server.storage.Prefetcher;
 import io.ratiskv.server.storage.RocksStore;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Collects the rows that the commands of an entry will read, whichever branches they take. The commands need not be
@@ -40,13 +36,7 @@ final class EntryPrefetch {
     Prefetcher.Batch named(CommandBatch entry) {
         for (Command command : entry.getCommandsList()) {
             tables.idempotencyKeys().prefetch(command, reads);
-            add(command.getPut().getKey(), ByteString.EMPTY);
-            add(command.getDeleteRange().getKey(), command.getDeleteRange().getRangeEnd());
-            for (KeyRange read : command.getCommit().getReadsList()) {
-                add(read.getKey(), read.getRangeEnd());
-            }
-            addCompared(command.getTxn());
-            forEachOperation(command, this::addKeys);
+            NamedKeys.forEach(command, this::add);
         }
         return reads;
     }
@@ -59,31 +49,10 @@ final class EntryPrefetch {
             if (command.hasLeaseRevoke()) {
                 addKeysOfLease(command.getLeaseRevoke().getId());
             } else if (tables.queues().hasColdRows()) {
-                forEachOperation(command, operation -> addQueueRows(operation, router));
+                NamedKeys.forEachOperation(command, operation -> addQueueRows(operation, router));
             }
         }
         return reads;
-    }
-
-    private void addKeys(Operation operation) {
-        switch (operation.getOperationCase()) {
-            case PUT -> add(operation.getPut().getKey(), ByteString.EMPTY);
-            case ADD -> add(operation.getAdd().getKey(), ByteString.EMPTY);
-            case RANGE ->
-                add(operation.getRange().getKey(), operation.getRange().getRangeEnd());
-            case DELETE_RANGE ->
-                add(
-                        operation.getDeleteRange().getKey(),
-                        operation.getDeleteRange().getRangeEnd());
-            case TXN -> addCompared(operation.getTxn());
-            case SEND, SETTLE, OPERATION_NOT_SET -> {}
-        }
-    }
-
-    private void addCompared(TxnRequest txn) {
-        for (Compare compare : txn.getCompareList()) {
-            add(compare.getKey(), compare.getRangeEnd());
-        }
     }
 
     private void add(ByteString key, ByteString rangeEnd) {
@@ -119,20 +88,6 @@ final class EntryPrefetch {
                     tables.queues().prefetchSend(queue, send.getGroup(), send.getMessageId(), reads);
                 }
             }
-        }
-    }
-
-    private static void forEachOperation(Command command, Consumer<Operation> action) {
-        forEachOperation(command.getCommit().getWritesList(), action);
-        forEachOperation(command.getTxn().getSuccessList(), action);
-        forEachOperation(command.getTxn().getFailureList(), action);
-    }
-
-    private static void forEachOperation(List<Operation> operations, Consumer<Operation> action) {
-        for (Operation operation : operations) {
-            action.accept(operation);
-            forEachOperation(operation.getTxn().getSuccessList(), action);
-            forEachOperation(operation.getTxn().getFailureList(), action);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.ratiskv.server.apply;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Operation;
+import io.ratiskv.server.command.ClockOffset;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.lease.LeaseTable;
 import io.ratiskv.server.mvcc.Expiry;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes keys whose time to live has passed. Each such key has a row in an index by deadline, and nothing in memory.
- * Deadlines are on a clock that is log time plus the time that restores have skipped.
+ * Deadlines are on a clock that is log time plus the time that it has skipped in outages and restores.
  *
  * <p>Thread: the writer.
  */
@@ -53,6 +54,8 @@ final class ExpiringKeys {
     private static final long LOOK_AHEAD_MILLIS = 1_000;
 
     private static final byte[] SUMMARY_ROW = {'W'};
+    private static final byte[] OFFSET_ROW = {'W', 'O'};
+    private static final long UNKNOWN = Long.MAX_VALUE;
 
     /** Followed by the deadline and the key. */
     private static final char INDEX_ROW = 'X';
@@ -72,12 +75,16 @@ final class ExpiringKeys {
 
     private long markWallMillis;
 
+    /** At least a majority's wall clocks minus this clock, when that was last measured. An outage counts from there. */
+    private long offsetMillis = UNKNOWN;
+
     /** The index has no row before this position. */
     private byte[] next = KeyLayout.row(INDEX_ROW, 0);
 
     // Of the entry that is being applied.
     private long nowMillis;
     private long wallMillis;
+    private boolean isMeasured;
 
     ExpiringKeys(StoreReader store) {
         this.store = store;
@@ -90,20 +97,51 @@ final class ExpiringKeys {
             markWallMillis = in.getLong();
             next = Arrays.copyOfRange(row, in.position(), row.length);
         }
+        byte[] offset = store.get(Family.LEASES, OFFSET_ROW);
+        if (offset != null) {
+            offsetMillis = ByteBuffer.wrap(offset).getLong();
+        }
     }
 
     /**
      * Sets the clocks. Called before anything else of an entry is applied.
      *
      * @param isAfterRestore whether this is the first entry after a restore; log time has stood still since the backup
+     * @param measured null if the entry has no measurement, or its format ignores it
      */
-    void begin(long logTimeMillis, long wallTimeMillis, boolean isAfterRestore) {
+    void begin(long logTimeMillis, long wallTimeMillis, boolean isAfterRestore, @Nullable ClockOffset measured) {
         wallMillis = Math.max(0, wallTimeMillis);
         if (isAfterRestore && count > 0 && markWallMillis > 0) {
             skippedMillis = Math.max(skippedMillis, markMillis + wallMillis - markWallMillis - logTimeMillis);
             isUnsaved = true;
         }
+        isMeasured = measured != null;
+        if (measured != null) {
+            if (measured.getAfterOutage() && offsetMillis != UNKNOWN) {
+                skipTo(measured.getMinMs() - offsetMillis);
+            }
+            setOffset(measured.getMaxMs() - skippedMillis);
+        }
         nowMillis = logTimeMillis + skippedMillis;
+    }
+
+    private void skipTo(long millis) {
+        isUnsaved |= millis > skippedMillis;
+        skippedMillis = Math.max(skippedMillis, millis);
+    }
+
+    private void setOffset(long millis) {
+        if (millis != offsetMillis) {
+            offsetMillis = millis;
+            isUnsaved = true;
+            byte[] row = ByteBuffer.allocate(Long.BYTES).putLong(millis).array();
+            unsavedRows.add(batch -> batch.put(Family.LEASES, OFFSET_ROW, row));
+        }
+    }
+
+    /** This clock minus log time. */
+    long skippedMillis() {
+        return skippedMillis;
     }
 
     /** Returns the end of a time to live that starts now; null for 0. */
@@ -158,8 +196,25 @@ final class ExpiringKeys {
             }
             bytesLeft -= expired.row().length;
         }
+        if (work.isLimited() && deadlineOf(next) <= nowMillis) {
+            expireNamed(commands, txn, work);
+        }
         isUnsaved = true;
         txn.commitCommand(events);
+    }
+
+    /** Deletes the due keys that the commands would otherwise find, ahead of their turn. */
+    private void expireNamed(List<Command> commands, WriteTxn txn, EntryWork work) {
+        work.beginShare();
+        for (Command command : commands) {
+            NamedKeys.forEach(command, (key, rangeEnd) -> {
+                KeyVersion state =
+                        key.isEmpty() || !rangeEnd.isEmpty() || !work.hasShare() ? null : txn.get(key.toByteArray());
+                if (state != null && isDue(state.expiry())) {
+                    txn.expire(state.key());
+                }
+            });
+        }
     }
 
     /** Rejects the running command if it would exceed {@link #KEYS_MAX}. */
@@ -199,6 +254,9 @@ final class ExpiringKeys {
             }
             markMillis = nowMillis;
             markWallMillis = wallMillis;
+            if (!isMeasured) {
+                setOffset(UNKNOWN); // An outage before this entry must not count against the new deadline.
+            }
             unsavedRows.add(batch -> batch.put(Family.LEASES, after, EMPTY));
         }
     }

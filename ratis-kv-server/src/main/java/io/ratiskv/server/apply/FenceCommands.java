@@ -19,10 +19,12 @@ import java.util.List;
  */
 final class FenceCommands {
     private final FenceTable fences;
+    private final HeldTokens held;
     private final AccessCommands access;
 
-    FenceCommands(FenceTable fences, AccessCommands access) {
-        this.fences = fences;
+    FenceCommands(Tables tables, AccessCommands access) {
+        this.fences = tables.fences();
+        this.held = tables.heldTokens();
         this.access = access;
     }
 
@@ -60,6 +62,15 @@ final class FenceCommands {
         Error unissued = access.recordsOwners() ? FenceRules.unissuedToken(command, revision) : null;
         if (unissued != null) {
             throw new Rejection(unissued);
+        }
+    }
+
+    /** Rejects the running command if it has the token of a lock that was not held when it began. */
+    void requireHeld(Command command) {
+        for (Fence fence : command.getFencesList()) {
+            if (!held.contains(fence.getToken())) {
+                throw new Rejection(FenceRules.releasedToken(fence));
+            }
         }
     }
 

@@ -68,6 +68,7 @@ public final class ReplicatedState implements AutoCloseable {
     private volatile StateSummary summary;
     private volatile long nextLeaseDeadlineMillis;
     private volatile long nextCleanupMillis;
+    private volatile long skippedMillis;
     private volatile int queuedMessages;
     private volatile int knownMessageIds;
     private volatile long logBytes;
@@ -86,6 +87,7 @@ public final class ReplicatedState implements AutoCloseable {
         this.space = new StateSpace(store.space(), mvcc);
         this.retention = new Retention(mvcc, writer, this::summary);
         this.tables = Tables.load(store, applied.sessionsOpened());
+        tables.heldTokens().load(tables.leases(), mvcc.viewAt(0));
         mvcc.leaveRoomFor(tables.heapBytes() + logBytes);
         this.histories = tables.histories();
         this.applier = new CommandApplier(tables, format::newest);
@@ -168,7 +170,13 @@ public final class ReplicatedState implements AutoCloseable {
             format.raise(txn.batch(), index, batch.getFormat());
             format.begin(txn.batch(), isEmpty(), batch.getWriterReads());
             histories.begin(txn.batch(), batch);
-            tables.expiringKeys().begin(now, batch.getWallTimeMs(), numbers.isRestorePending());
+            boolean isMeasured = batch.hasClockOffset() && format.newest() >= LogFormat.COUNTED_OUTAGES;
+            tables.expiringKeys()
+                    .begin(
+                            now,
+                            batch.getWallTimeMs(),
+                            numbers.isRestorePending(),
+                            isMeasured ? batch.getClockOffset() : null);
             numbers.moveIfDue(txn, tables, format.newest(), batch.getWallTimeMs());
             tables.queues().useSendTime(format.newest() >= LogFormat.SEND_TIMES ? batch.getWallTimeMs() : 0);
             long revisionBefore = txn.revision();
@@ -347,6 +355,16 @@ public final class ReplicatedState implements AutoCloseable {
      */
     public long nextCleanupMillis() {
         return nextCleanupMillis;
+    }
+
+    /** The latest deadline of a key whose time to live may have passed at this log time. Never waits. */
+    public long expiredUpTo(long logTimeMillis) {
+        return logTimeMillis + skippedMillis + ExpiringKeys.TICK_MILLIS - 1;
+    }
+
+    /** Whether an outage would count against the time to live of a key. Never waits. */
+    public boolean countsOutages() {
+        return figures.expiringKeys() > 0 && format() >= LogFormat.COUNTED_OUTAGES;
     }
 
     /** Oldest revision that may be read; 0 if nothing was compacted. */
@@ -616,6 +634,7 @@ public final class ReplicatedState implements AutoCloseable {
         queuedMessages = tables.queues().view().messages();
         knownMessageIds = tables.queues().view().knownIds();
         nextLeaseDeadlineMillis = nextDeadline();
+        skippedMillis = tables.expiringKeys().skippedMillis();
         nextCleanupMillis = Math.min(
                 Math.min(tables.sessions().nextDeadlineMillis(), tables.queues().nextIdExpiryMillis()),
                 tables.idempotencyKeys().nextExpiryMillis());

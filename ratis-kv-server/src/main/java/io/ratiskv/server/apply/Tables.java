@@ -15,6 +15,7 @@ record Tables(
         LeaseTable leases,
         ExpiringKeys expiringKeys,
         FenceTable fences,
+        HeldTokens heldTokens,
         QueueTable queues,
         AccessTable access,
         IdempotencyKeys idempotencyKeys,
@@ -29,6 +30,7 @@ record Tables(
                 LeaseTable.load(store),
                 new ExpiringKeys(store),
                 FenceTable.load(store),
+                new HeldTokens(),
                 QueueTable.load(store, histories.isPaused()),
                 access,
                 IdempotencyKeys.load(store),
@@ -41,7 +43,10 @@ record Tables(
 
     /** Returns the approximate heap that the tables take which can grow large. Takes constant time. */
     long heapBytes() {
-        return sessions.heapBytes() + leases.heapBytes() + queues.view().heapBytes();
+        return sessions.heapBytes()
+                + leases.heapBytes()
+                + heldTokens.heapBytes()
+                + queues.view().heapBytes();
     }
 
     /** Puts everything that changed since the last call into the batch. */

@@ -77,5 +77,11 @@ public final class LogFormat {
      */
     public static final int WORK_BUDGET = 9;
 
+    /** The first format that counts outages against the time to live of keys. Compared as {@link #BOUNDED_APPLY} is. */
+    public static final int COUNTED_OUTAGES = 9;
+
+    /** The first format that refuses the token of a lock that is not held. Compared as {@link #BOUNDED_APPLY} is. */
+    public static final int HELD_FENCES = 9;
+
     private LogFormat() {}
 }

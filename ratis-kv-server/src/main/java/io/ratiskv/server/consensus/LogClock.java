@@ -28,6 +28,7 @@ public final class LogClock {
     private long baseMs;
     private long countedNanos;
     private long seenNanos;
+    private long outages;
 
     /**
      * @param appliedLogTimeMs log time of the last batch that this member has applied
@@ -59,6 +60,7 @@ public final class LogClock {
         term = status.term();
         baseMs = appliedLogTimeMs.getAsLong();
         countedNanos = 0;
+        outages++;
         seenNanos = nanoTime.getAsLong();
     }
 
@@ -71,6 +73,11 @@ public final class LogClock {
         return baseMs + countedNanos / NANOS_PER_MS;
     }
 
+    /** Grows whenever the clock may have lost time: in a new term, and with a step that it does not count. */
+    public synchronized long outages() {
+        return outages;
+    }
+
     private void sample() {
         long now = nanoTime.getAsLong();
         long step = now - seenNanos;
@@ -80,6 +87,8 @@ public final class LogClock {
         seenNanos = now;
         if (step > 0 && step <= stepMaxNanos) {
             countedNanos += step;
+        } else if (step != 0) {
+            outages++;
         }
     }
 }

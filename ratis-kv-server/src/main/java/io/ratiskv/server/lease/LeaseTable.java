@@ -20,6 +20,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Holds all leases with their deadlines and attached keys. It is replicated, and all its limits are the same on every
@@ -239,6 +240,11 @@ public final class LeaseTable {
     /** Returns the keys of detached leases that the filter may select. */
     public List<byte[]> possibleWaiters(WaiterFilter filter) {
         return waiters.keysUnder(filter.prefix());
+    }
+
+    /** Passes each attached key with its lease. */
+    public void forEachKey(ObjLongConsumer<byte[]> action) {
+        leases.values().forEach(lease -> lease.keys.keySet().forEach(key -> action.accept(key, lease.id)));
     }
 
     /** The user who owns a lease; 0 if it has no owner or does not exist. */

@@ -90,6 +90,11 @@ public final class LiveStateReader implements StateReader {
     }
 
     @Override
+    public long expiredUpTo() {
+        return state().expiredUpTo(logTime.atMostMs());
+    }
+
+    @Override
     public ResolveResponse resolve(Command transaction) {
         return answer(() -> state().resolve(transaction));
     }
@@ -226,6 +231,7 @@ public final class LiveStateReader implements StateReader {
     private final class LiveView implements View {
         private final ReadView view;
         private @Nullable RangeCursor cursor;
+        private long deadline = Long.MAX_VALUE;
 
         LiveView(ReadView view) {
             this.view = view;
@@ -237,10 +243,20 @@ public final class LiveStateReader implements StateReader {
         }
 
         @Override
+        public long deadline() {
+            return deadline;
+        }
+
+        RangePage seen(RangePage page) {
+            deadline = Math.min(deadline, page.deadlineMillis());
+            return page;
+        }
+
+        @Override
         public byte @Nullable [] atOnce(RangeRequest request, long ageMs) {
             return answer(() -> {
                 RangePage page = view.atOnce(RangeMessages.query(request));
-                return page == null ? null : RangeEncoder.response(view.revision(), page, ageMs);
+                return page == null ? null : RangeEncoder.response(view.revision(), seen(page), ageMs);
             });
         }
 
@@ -250,7 +266,7 @@ public final class LiveStateReader implements StateReader {
                 closeCursor();
                 RangeCursor opened = view.range(RangeMessages.query(request));
                 cursor = opened;
-                return new LivePages(view, opened, pageBytes);
+                return new LivePages(this, opened, pageBytes);
             });
         }
 
@@ -271,12 +287,12 @@ public final class LiveStateReader implements StateReader {
     }
 
     private final class LivePages implements Pages {
-        private final ReadView view;
+        private final LiveView view;
         private final RangeCursor cursor;
         private final int pageBytes;
         private boolean done;
 
-        LivePages(ReadView view, RangeCursor cursor, int pageBytes) {
+        LivePages(LiveView view, RangeCursor cursor, int pageBytes) {
             this.view = view;
             this.cursor = cursor;
             this.pageBytes = pageBytes;
@@ -285,7 +301,7 @@ public final class LiveStateReader implements StateReader {
         @Override
         public RangeResponse next() {
             return answer(() -> {
-                RangePage page = cursor.next(pageBytes, KEYS_PER_PAGE_MAX, READ_BYTES_PER_PAGE_MAX);
+                RangePage page = view.seen(cursor.next(pageBytes, KEYS_PER_PAGE_MAX, READ_BYTES_PER_PAGE_MAX));
                 done = page.isLast();
                 return RangeMessages.response(view.revision(), page).build();
             });

@@ -77,6 +77,10 @@ public final class KeyVersion {
         return expiry;
     }
 
+    long deadlineMillis() {
+        return expiry == null ? Expiry.NEVER : expiry.deadlineMillis();
+    }
+
     /** The end of its time to live as clients see it; 0 = none. */
     public long expiresAtMillis() {
         return expiry == null ? 0 : expiry.wallMillis();

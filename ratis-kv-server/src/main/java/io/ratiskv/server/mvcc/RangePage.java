@@ -11,17 +11,30 @@ public final class RangePage {
     private final byte @Nullable [] nextKey;
     private final boolean more;
     private final OptionalLong count;
+    private final long deadlineMillis;
 
-    RangePage(List<KeyVersion> keyVersions, boolean last, boolean more, byte @Nullable [] nextKey, OptionalLong count) {
+    RangePage(
+            List<KeyVersion> keyVersions,
+            boolean last,
+            boolean more,
+            byte @Nullable [] nextKey,
+            OptionalLong count,
+            long deadlineMillis) {
         this.keyVersions = keyVersions;
         this.last = last;
         this.more = more;
         this.nextKey = nextKey;
         this.count = count;
+        this.deadlineMillis = deadlineMillis;
     }
 
     public List<KeyVersion> keyVersions() {
         return keyVersions;
+    }
+
+    /** The earliest {@link Expiry#deadlineMillis} of the keys that the read has returned or counted so far. */
+    public long deadlineMillis() {
+        return deadlineMillis;
     }
 
     /** No page follows. The rest is set only then. */

@@ -19,6 +19,7 @@ final class RangeScan {
 
     private long answered;
     private long counted;
+    private long deadlineMillis = Expiry.NEVER;
     private boolean more;
     private byte @Nullable [] nextKey;
     private boolean done;
@@ -60,7 +61,8 @@ final class RangeScan {
         } else {
             done = scanner.hasOrderOf(query) ? fill(page, pageBytes) : fillSorted(page, pageBytes);
         }
-        return new RangePage(page, done, done && more, done ? nextKey : null, done ? count() : OptionalLong.empty());
+        return new RangePage(
+                page, done, done && more, done ? nextKey : null, done ? count() : OptionalLong.empty(), deadlineMillis);
     }
 
     long heldBytes() {
@@ -153,8 +155,7 @@ final class RangeScan {
 
     private @Nullable KeyVersion nextMatch() {
         while (scanner.next()) {
-            budget.visit();
-            counted++;
+            visit();
             KeyVersion kv = needsValue() ? scanner.get() : scanner.withoutValue();
             if (query.accepts(kv)) {
                 return kv;
@@ -170,10 +171,15 @@ final class RangeScan {
     /** Returns whether all are counted. */
     private boolean countRest() {
         while (scanner.next()) {
-            budget.visit();
-            counted++;
+            visit();
         }
         return !scanner.isPaused();
+    }
+
+    private void visit() {
+        budget.visit();
+        counted++;
+        deadlineMillis = Math.min(deadlineMillis, scanner.deadlineMillis());
     }
 
     private OptionalLong count() {

@@ -149,6 +149,10 @@ final class RowCodec {
             return event;
         }
 
+        long deadlineMillis() {
+            return expiring ? deadlineMillis : Expiry.NEVER;
+        }
+
         KeyVersion of(byte[] key, byte[] row) {
             return new KeyVersion(key, create, mod, version, lease, expiry(), event, row, at);
         }

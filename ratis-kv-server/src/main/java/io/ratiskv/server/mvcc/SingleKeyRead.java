@@ -11,11 +11,12 @@ final class SingleKeyRead {
     static RangePage of(RangeQuery query, @Nullable KeyVersion kv, WorkBudget budget) {
         boolean counts = query.countOnly() || query.wantCount();
         OptionalLong count = counts ? OptionalLong.of(kv == null ? 0 : 1) : OptionalLong.empty();
+        long deadlineMillis = kv == null ? Expiry.NEVER : kv.deadlineMillis();
         if (kv == null || query.countOnly() || !query.accepts(kv)) {
-            return new RangePage(List.of(), true, false, null, count);
+            return new RangePage(List.of(), true, false, null, count, deadlineMillis);
         }
         KeyVersion answer = query.keysOnly() ? kv.withoutValue() : kv;
         budget.keep(answer.sizeBytes());
-        return new RangePage(List.of(answer), true, false, null, count);
+        return new RangePage(List.of(answer), true, false, null, count, deadlineMillis);
     }
 }

@@ -139,6 +139,11 @@ final class VersionScanner implements AutoCloseable {
         return key;
     }
 
+    long deadlineMillis() {
+        KeyVersion state = decoded;
+        return state == null ? latest.head().deadlineMillis() : state.deadlineMillis();
+    }
+
     /** The numbers of the state; its value may be missing. */
     KeyVersion withoutValue() {
         KeyVersion state = decoded;

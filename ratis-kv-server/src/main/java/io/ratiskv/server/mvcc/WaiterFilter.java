@@ -22,6 +22,9 @@ public record WaiterFilter(String prefix, boolean election, boolean anonymous) {
     /** The number of decimal digits of the greatest lease. */
     private static final int ID_DIGITS_MAX = 19;
 
+    /** The Java client pads the lease with zeros. */
+    private static final int JAVA_ID_DIGITS = 16;
+
     /** A lease that the store has numbered is at least 2^32. */
     private static final Pattern GIVEN_LEASE = Pattern.compile("[1-9a-f][0-9a-f]{8,15}");
 
@@ -33,6 +36,12 @@ public record WaiterFilter(String prefix, boolean election, boolean anonymous) {
         }
         String id = text(key, start, key.length);
         return isLease(id, lease) || GIVEN_LEASE.matcher(id).matches();
+    }
+
+    /** Returns whether the key can be that of a lock's holder, in etcd's recipe or in one of the Java client. */
+    public static boolean isOfLock(byte[] key, long lease) {
+        int start = lease == 0 ? 0 : idStart(key);
+        return start != 0 && (key.length - start == JAVA_ID_DIGITS || maySelect(key, lease));
     }
 
     /** Returns the {@link #prefix} of a key for which {@link #maySelect} holds. */

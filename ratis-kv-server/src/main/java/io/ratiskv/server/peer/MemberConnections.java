@@ -135,6 +135,18 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
                 .thenApply(answer -> term(peer, answer));
     }
 
+    /** Asks for a member's wall clock, in milliseconds since 1970. */
+    public CompletableFuture<Long> wallClockOf(Peer peer) {
+        return ask(peer, Request.newBuilder().setTerm(TermRequest.newBuilder().setClock(true)))
+                .thenApply(answer -> {
+                    term(peer, answer);
+                    if (answer.getTerm().getWallTimeMs() == 0) {
+                        throw new MemberUnavailableException(peer, "is too old to report its clock");
+                    }
+                    return answer.getTerm().getWallTimeMs();
+                });
+    }
+
     /** Asks where a member's log ends and whether it still reaches the leader. */
     public CompletableFuture<FailoverState> failoverStateOf(Peer peer) {
         return ask(peer, Request.newBuilder().setTerm(TermRequest.newBuilder().setLastEntry(true)))

@@ -1,6 +1,7 @@
 package io.ratiskv.server.propose;
 
 import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.server.command.ClockOffset;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.command.Deferral;
@@ -246,6 +247,10 @@ public final class WriteBatcher implements AutoCloseable {
                 alarm.by(nanoTime.getAsLong());
                 return;
             }
+            if (facts.holdsWrites().test(status)) {
+                alarm.by(nanoTime.getAsLong() + limits.pipelining().after().toNanos());
+                break;
+            }
             long now = nanoTime.getAsLong();
             List<PendingWrite> batch = admitted(deadlines.shed(
                     waiting.poll(limits.batch().bytesMax(), limits.batch().commandsMax(), intake.budget(now)), now));
@@ -371,6 +376,10 @@ public final class WriteBatcher implements AutoCloseable {
     private CommandBatch entry(LogStatus status, List<PendingWrite> batch) {
         CommandBatch.Builder entry =
                 CommandBatch.newBuilder().setLogTimeMs(clock.stamp(status)).setWallTimeMs(System.currentTimeMillis());
+        ClockOffset offset = facts.clockOffset().get();
+        if (offset != null) {
+            entry.setClockOffset(offset);
+        }
         int format = gate.least();
         for (PendingWrite w : batch) {
             entry.addCommands(w.command);

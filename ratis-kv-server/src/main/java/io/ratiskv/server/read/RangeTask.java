@@ -24,6 +24,9 @@ import org.slf4j.LoggerFactory;
  * there is no memory for the first page, the task releases everything, waits, and starts again; a sort of unknown size
  * then reserves the most that it can need. A range of one page reserves nothing.
  *
+ * <p>A linearizable read of the newest state that meets an expired key starts again until that key is deleted. Omitting
+ * the key instead would give one revision two contents.
+ *
  * <p>Thread: {@code read-*}, one at a time. {@link #start} and {@link #wake} may be called on any thread and do not
  * block.
  */
@@ -42,6 +45,16 @@ final class RangeTask implements Runnable {
     private static final long STALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(4);
 
     private static final int PREFETCHED_KEYS_MAX = 64;
+
+    // The pause before a read that has met an expired key starts again. It doubles up to the maximum.
+    private static final long EXPIRY_PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(4);
+    private static final long EXPIRY_PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(128);
+
+    // A range that has sent a part cannot start again. It fails only for a key that had been expired for this long when
+    // it began, because a range in which keys expire all the time would otherwise never finish.
+    private static final long EXPIRY_GRACE_MILLIS = 1_000;
+
+    private static final long UNKNOWN = -1;
 
     /** The kinds of turn, which do not queue behind each other. Ranges thus finish however many wait to begin. */
     private enum Turn {
@@ -67,6 +80,10 @@ final class RangeTask implements Runnable {
     /** Whether a part has named the revision, which is then that of the result. */
     private boolean announced;
 
+    /** It is asked once, so that keys which expire later do not delay the read. */
+    private long expiredUpTo = UNKNOWN;
+
+    private long expiryPauseNanos;
     private boolean waitedForDisk;
     private StateReader.@Nullable View view;
     private StateReader.@Nullable Pages pages;
@@ -112,6 +129,9 @@ final class RangeTask implements Runnable {
         byte[] whole;
         try (StateReader.View now = reads.open(request)) {
             whole = now.atOnce(request, ageMs);
+            if (hasMetExpiredKey(now)) {
+                return false;
+            }
             Refusal forbidden = whole == null ? null : reply.forbidden();
             if (forbidden != null) {
                 refuse(forbidden);
@@ -158,7 +178,8 @@ final class RangeTask implements Runnable {
             } else if (reply.isCancelled()) {
                 refuse(Refusal.of(ErrorCode.CANCELLED, "the client cancelled the read"));
             } else if (deadlineNanos - reads.nanoTime() <= 0) {
-                refuse(Refusal.of(ErrorCode.DEADLINE_EXCEEDED, "the deadline passed before the range was read"));
+                String awaited = expiryPauseNanos == 0 ? "the range was read" : "the range's expired keys were deleted";
+                refuse(Refusal.of(ErrorCode.DEADLINE_EXCEEDED, "the deadline passed before " + awaited));
             } else if (view == null && wantedBytes > 0 && !isAdmitted()) {
                 awaitBudget();
             } else if (!reply.isWritable()) {
@@ -208,6 +229,13 @@ final class RangeTask implements Runnable {
             if (from.isDone() && request.getFurtherCount() > 0) {
                 page = withFurther(page);
             }
+            if (!from.isDone() && excludesExpiredKeys()) {
+                noteExpiryOnce();
+            }
+            if (hasMetExpiredKey(requireNonNull(view))) {
+                awaitDeletion();
+                return;
+            }
             if (begins && i == 0 && !reply.accepts(responseBytes(page, from.isDone()))) {
                 close();
                 enqueue();
@@ -241,6 +269,34 @@ final class RangeTask implements Runnable {
         }
         from.suspend();
         continueLater();
+    }
+
+    private boolean excludesExpiredKeys() {
+        return request.getConsistency() == Consistency.LINEARIZABLE && request.getRevision() == 0;
+    }
+
+    private void noteExpiryOnce() {
+        if (expiredUpTo == UNKNOWN) {
+            expiredUpTo = reads.expiredUpTo();
+        }
+    }
+
+    private boolean hasMetExpiredKey(StateReader.View read) {
+        if (read.deadline() == Long.MAX_VALUE || !excludesExpiredKeys()) {
+            return false;
+        }
+        noteExpiryOnce();
+        return read.deadline() <= expiredUpTo - (announced ? EXPIRY_GRACE_MILLIS : 0);
+    }
+
+    private void awaitDeletion() {
+        if (announced) {
+            refuse(reads.overloaded("the range has expired keys that are not deleted yet", 0));
+            return;
+        }
+        close();
+        expiryPauseNanos = Math.clamp(2 * expiryPauseNanos, EXPIRY_PAUSE_NANOS_MIN, EXPIRY_PAUSE_NANOS_MAX);
+        reads.pause(reads.nanoTime() + expiryPauseNanos, this::enqueue);
     }
 
     private void continueLater() {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,8 @@ public final class ReadBarrier implements ReadIndexSource {
     private final long roundTimeoutNanos;
     private final ReadObserver observer;
     private final Alarm alarm;
+    private volatile Function<LogStatus, CompletableFuture<Long>> leastIndex =
+            _ -> CompletableFuture.completedFuture(0L);
     private final FastQuorum fastQuorum = new FastQuorum();
     private final Object lock = new Object();
     private final RecentMinimum latencies = new RecentMinimum(SAMPLES);
@@ -70,6 +73,11 @@ public final class ReadBarrier implements ReadIndexSource {
         this.roundTimeoutNanos = roundTimeout.toNanos();
     }
 
+    /** Has a leader that was confirmed also wait for this index, and return no lower one. */
+    public void alsoAwait(Function<LogStatus, CompletableFuture<Long>> index) {
+        leastIndex = index;
+    }
+
     /** For reads that this member serves itself, as leader or follower. */
     @Override
     public CompletableFuture<Long> readIndex() {
@@ -91,7 +99,11 @@ public final class ReadBarrier implements ReadIndexSource {
                 && status.term() == term
                 && voters.isMajority(Set.copyOf(List.of(voters.self(), follower)))
                 && leadership.status().term() == term;
-        return confirmed ? CompletableFuture.completedFuture(status.commitIndex()) : join(true);
+        return confirmed ? indexFor(status) : join(true);
+    }
+
+    private CompletableFuture<Long> indexFor(LogStatus confirmed) {
+        return leastIndex.apply(confirmed).thenApply(least -> Math.max(least, confirmed.commitIndex()));
     }
 
     /** Ends the rounds whose time is up. Called by the alarm. */
@@ -120,7 +132,8 @@ public final class ReadBarrier implements ReadIndexSource {
     }
 
     private ReadRound newRound() {
-        return new ReadRound(leadership, probe, this::drive, this::takeNext, nanoTime, observer, fastQuorum);
+        return new ReadRound(
+                leadership, probe, this::indexFor, this::drive, this::takeNext, nanoTime, observer, fastQuorum);
     }
 
     // Rounds that are decided synchronously follow each other in this loop rather than by recursion.

@@ -42,6 +42,7 @@ final class ReadRound {
 
     private final Leadership leadership;
     private final TermProbe probe;
+    private final Function<LogStatus, CompletableFuture<Long>> indexFor;
     private final Consumer<@Nullable ReadRound> drive;
     private final Function<ReadRound, @Nullable ReadRound> takeNext;
     private final CompletableFuture<Long> reads = new CompletableFuture<>();
@@ -60,6 +61,7 @@ final class ReadRound {
     ReadRound(
             Leadership leadership,
             TermProbe probe,
+            Function<LogStatus, CompletableFuture<Long>> indexFor,
             Consumer<@Nullable ReadRound> drive,
             Function<ReadRound, @Nullable ReadRound> takeNext,
             LongSupplier nanoTime,
@@ -70,6 +72,7 @@ final class ReadRound {
         this.observer = observer;
         this.leadership = leadership;
         this.probe = probe;
+        this.indexFor = indexFor;
         this.drive = drive;
         this.takeNext = takeNext;
     }
@@ -307,7 +310,15 @@ final class ReadRound {
         private void win() {
             LogStatus now = leadership.status();
             if (now.leaderReady() && now.term() == asked.term()) {
-                decide(asked.commitIndex(), null);
+                var _ = indexFor.apply(asked).whenComplete((index, failure) -> {
+                    if (failure == null) {
+                        decide(index, null);
+                    } else {
+                        fail(
+                                Reason.UNAVAILABLE,
+                                String.valueOf(Futures.cause(failure).getMessage()));
+                    }
+                });
             } else {
                 fail(Reason.NOT_LEADER, "leadership was lost while the members were asked");
             }

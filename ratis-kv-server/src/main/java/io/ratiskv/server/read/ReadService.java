@@ -305,6 +305,10 @@ public final class ReadService {
         return state.viewAt(request.getRevision());
     }
 
+    long expiredUpTo() {
+        return state.expiredUpTo();
+    }
+
     /** The greatest possible age of what {@code request} reads now, in milliseconds; 0 where age does not apply. */
     long ageMs(RangeRequest request) {
         boolean exact = request.getConsistency() == Consistency.LINEARIZABLE || request.getRevision() > 0;

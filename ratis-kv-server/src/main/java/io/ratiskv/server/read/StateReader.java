@@ -32,6 +32,11 @@ public interface StateReader {
         return 0;
     }
 
+    /** The latest {@link View#deadline} whose key may have expired by now. May be asked on any thread. */
+    default long expiredUpTo() {
+        return 0;
+    }
+
     /** Looks up the outcome of a write in the newest state. */
     ResolveResponse resolve(long sessionId, long sequence);
 
@@ -73,6 +78,14 @@ public interface StateReader {
     interface View extends AutoCloseable {
         /** The revision that is read. */
         long revision();
+
+        /**
+         * The earliest end of a time to live among the keys that were read so far, in milliseconds on the state's own
+         * clock; {@code Long.MAX_VALUE} if none has one.
+         */
+        default long deadline() {
+            return Long.MAX_VALUE;
+        }
 
         /**
          * Returns the whole response as the bytes of a {@code Response} if that needs no waiting, in particular for the

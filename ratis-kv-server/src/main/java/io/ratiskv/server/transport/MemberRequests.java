@@ -110,6 +110,9 @@ final class MemberRequests {
         TermResponse.Builder answer = TermResponse.newBuilder()
                 .setMemberId(services.member().raftId())
                 .setTerm(term.getAsLong());
+        if (request.getClock()) {
+            answer.setWallTimeMs(System.currentTimeMillis());
+        }
         if (request.getLastEntry()) {
             FailoverState state = services.admin().failoverState();
             answer.setLastEntryTerm(state.lastEntry().term())

@@ -11,7 +11,10 @@ import com.google.protobuf.TextFormat;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Response;
+import io.ratiskv.server.command.ClockOffset;
 import io.ratiskv.server.command.Command;
+import io.ratiskv.server.command.CommandBatch;
+import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.command.RangeMessages;
 import io.ratiskv.server.lease.LeaseTable;
 import io.ratiskv.server.mvcc.ChangeQuery;
@@ -26,6 +29,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +40,8 @@ class AddAndExpiryTest {
     private final StateReplica replica = new StateReplica(Requests.SMALL, queues -> {});
     private long nowMillis;
     private long wallAheadMillis = WALL;
+    private int format = LogFormat.VERSION;
+    private @Nullable ClockOffset offset;
 
     @AfterEach
     void close() {
@@ -137,7 +143,7 @@ class AddAndExpiryTest {
         assertThat(get("k999")).as("due, but not deleted yet").isPresent();
         assertThat(replica.state.nextLeaseDeadlineMillis()).isLessThanOrEqualTo(nowMillis);
 
-        apply(put("k999", "rescued"));
+        apply(put("k999", "again"));
         replica.reload();
         apply();
         assertThat(expiringKeys()).isEqualTo(1);
@@ -147,7 +153,89 @@ class AddAndExpiryTest {
     }
 
     @Test
-    void only_a_windowed_add_restarts_an_overdue_key() {
+    void commands_do_not_find_the_due_keys_that_they_name() {
+        apply(many("k", 3 * KEYS_PER_ENTRY, 1_000));
+        nowMillis = 1_000;
+
+        List<Response> answers = apply(
+                command("delete_range { key: 'k999' }"),
+                command("txn { success { range { key: 'k998' } } }"),
+                command("put { key: 'k997' ignore_lease: true }"),
+                command("commit { read_revision: %d reads { key: 'k996' } writes { put { key: 'a' } } }"
+                        .formatted(replica.state.revision())));
+
+        assertThat(answers.get(0).getDeleteRange().getDeleted()).isZero();
+        assertThat(answers.get(1).getTxn().getResults(0).getRange().getKvsList())
+                .isEmpty();
+        assertThat(answers.get(2).getError().getCode()).isEqualTo(ErrorCode.KEY_NOT_FOUND);
+        assertThat(answers.get(3).getError().getCode()).isEqualTo(ErrorCode.CONFLICT);
+        replica.reload();
+        apply();
+        assertThat(expiringKeys()).isZero();
+    }
+
+    @Test
+    void an_outage_counts_once_by_its_least_length_and_not_against_leases() {
+        measure(0, 20, false);
+        apply(expiring("short", 30_000), expiring("long", 100_000));
+        apply(QueueRequests.grant(7, 2_000), command("put { key: 'lock' lease: 7 }"));
+        replica.reload();
+
+        measure(60_020, 70_000, true);
+        apply(expiring("new", 40_020));
+        replica.reload();
+        apply();
+
+        assertThat(get("short")).isEmpty();
+        assertThat(get("lock")).isPresent();
+        nowMillis = 39_999;
+        apply();
+        assertThat(get("long")).isPresent();
+        nowMillis = 40_000;
+        apply();
+        assertThat(get("long")).isEmpty();
+        assertThat(get("new")).isPresent();
+    }
+
+    @Test
+    void clocks_that_are_stepped_without_an_outage_expire_nothing_then_or_later() {
+        measure(0, 0, false);
+        apply(expiring("a", 1_000));
+        measure(3_600_000, 3_600_000, false);
+        apply();
+        measure(3_600_500, 3_600_500, true);
+        apply();
+
+        assertThat(get("a")).isPresent();
+    }
+
+    @Test
+    void an_outage_does_not_count_against_a_key_that_was_written_before_its_measurement() {
+        measure(0, 0, false);
+        apply(expiring("a", 1_000));
+        offset = null;
+        apply(expiring("b", 1_000));
+        replica.reload();
+        measure(60_000, 60_000, true);
+        apply();
+
+        assertThat(get("b")).isPresent();
+    }
+
+    @Test
+    void format_8_counts_no_outage() {
+        format = 8;
+        measure(0, 0, false);
+        apply(expiring("a", 1_000));
+        measure(60_000, 60_000, true);
+        apply();
+
+        assertThat(get("a")).isPresent();
+    }
+
+    @Test
+    void on_format_8_only_a_windowed_add_restarts_an_overdue_key() {
+        format = 8;
         Command windowed =
                 command("txn { success { add { key: 'new' delta: 1 max: 2 ttl_ms: 2000 windowed: true } } }");
         Command plain = command("txn { success { add { key: 'old' delta: 1 ttl_ms: 2000 } } }");
@@ -283,9 +371,18 @@ class AddAndExpiryTest {
     }
 
     private List<Response> apply(Command... commands) {
-        return replica.apply(Requests.entry(nowMillis, List.of(commands)).toBuilder()
-                .setWallTimeMs(wallAheadMillis + nowMillis)
-                .build());
+        CommandBatch.Builder entry = Requests.entry(nowMillis, List.of(commands)).toBuilder()
+                .setFormat(format)
+                .setWallTimeMs(wallAheadMillis + nowMillis);
+        return replica.apply((offset == null ? entry : entry.setClockOffset(offset)).build());
+    }
+
+    private void measure(long minMillis, long maxMillis, boolean afterOutage) {
+        offset = ClockOffset.newBuilder()
+                .setMinMs(WALL + minMillis)
+                .setMaxMs(WALL + maxMillis)
+                .setAfterOutage(afterOutage)
+                .build();
     }
 
     private static Command[] many(String prefix, int keys, long ttlMillis) {

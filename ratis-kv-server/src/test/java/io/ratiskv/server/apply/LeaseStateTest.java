@@ -52,7 +52,7 @@ class LeaseStateTest {
                             protect("p", "q"),
                             grant(5, 1_000),
                             grant(0, 2_000),
-                            leased("b", 5),
+                            leased("b/5", 5),
                             fenced(2, leased("p/a", 5))));
             state.checkpoint(parent.resolve("copy"));
         }
@@ -65,7 +65,7 @@ class LeaseStateTest {
                         .isEqualTo(2);
                 state.apply(1, 2, entry(1_000, List.of()));
                 assertThat(value(state, "p/a")).isNull();
-                assertThat(value(state, "b")).isNull();
+                assertThat(value(state, "b/5")).isNull();
                 assertThat(state.revision()).isEqualTo(4);
                 assertThat(state.nextLeaseDeadlineMillis()).isEqualTo(2_000);
             }

@@ -51,6 +51,7 @@ final class PlainState {
     private long logTime;
     private boolean numbersGrants;
     private boolean checksTokens;
+    private boolean checksLocks;
 
     private static final class Refused extends RuntimeException {
         private static final long serialVersionUID = 1L;
@@ -65,6 +66,7 @@ final class PlainState {
         logTime = Math.max(logTime, batch.getLogTimeMs());
         numbersGrants |= batch.getFormat() >= 4;
         checksTokens |= batch.getFormat() >= 5;
+        checksLocks |= batch.getFormat() >= 9;
         sessions.expire(logTime);
         leases.due(logTime).forEach(this::end);
         keys.begin();
@@ -140,6 +142,15 @@ final class PlainState {
                     ends ? Optional.empty() : fences.check(command.getFencesList(), keys.changedKeys());
             if (denied.isPresent()) {
                 throw new Refused(denied.get());
+            }
+            boolean onLeases = ends || command.hasLeaseGrant() || command.hasLeaseKeepAlive() || command.hasProtect();
+            for (Fence fence : checksLocks && !onLeases ? command.getFencesList() : List.<Fence>of()) {
+                if (keys.at(keys.revision()).values().stream()
+                        .noneMatch(kv -> kv.getCreateRevision() == fence.getToken()
+                                && kv.getKey().toStringUtf8().endsWith("/" + kv.getLease()))) {
+                    throw new Refused(
+                            Error.newBuilder().setCode(ErrorCode.FENCE_STALE).setKey(fence.getKey()));
+                }
             }
             if (!ends) {
                 fences.seen(command.getFencesList(), keys.changedKeys());

@@ -151,7 +151,8 @@ class RestoredStateInitTest {
             Response late = parse(state.apply(1, 1, entry(fenced(old + 20, put("p/a", "late"))))
                     .get(0));
             assertThat(late.getError().getCode()).isEqualTo(ErrorCode.FENCE_STALE);
-            Response rewritten = parse(state.apply(1, 2, entry(fenced(state.revision(), put("p/a", "new"))))
+            state.apply(1, 2, entry(grant(9, 5_000), leased("lock/9", 9)));
+            Response rewritten = parse(state.apply(1, 3, entry(fenced(state.revision(), put("p/a", "new"))))
                     .get(0));
             assertThat(rewritten.hasPut()).isTrue();
         }
@@ -191,7 +192,12 @@ class RestoredStateInitTest {
                     3,
                     3,
                     entry(
-                            fenced(3, leased("p/a", lease)),
+                            leased("lock/100000000", lease),
+                            fenced(5, leased("p/a", lease)),
+                            Command.newBuilder()
+                                    .setDeleteRange(
+                                            DeleteRangeRequest.newBuilder().setKey(bytes("lock/100000000")))
+                                    .build(),
                             put("z", "1"),
                             Command.newBuilder()
                                     .setDeleteRange(

@@ -433,6 +433,8 @@ class StandingGrantsTest {
     @Test
     void a_token_beyond_the_newest_revision_is_refused_and_does_not_exclude_the_holder() {
         start(LogFormat.VERSION);
+        succeed("bob", "lease_grant { id: 9 ttl_ms: 60000 }");
+        succeed("bob", "put { key: 'a/lock/9' lease: 9 }");
         succeed("admin", PROTECT);
 
         assertThat(refusal("ann", fencedPut(state.revision() + 1))).isEqualTo(ErrorCode.FENCE_REQUIRED);

@@ -124,7 +124,22 @@ class StatePropertiesTest {
                 .list()
                 .ofMinSize(1)
                 .ofMaxSize(15)
+                .map(StatePropertiesTest::withLocks)
                 .map(StatePropertiesTest::withSessions);
+    }
+
+    /** Without their tokens, the writes with a fence would only be refused. */
+    private static List<Step> withLocks(List<Step> steps) {
+        List<Command> acquisitions = new ArrayList<>();
+        for (long lease = 1; lease <= 2; lease++) {
+            acquisitions.add(QueueRequests.grant(lease, 10_000 * lease));
+            acquisitions.add(Command.newBuilder()
+                    .setPut(Requests.putRequest("0/" + lease, "").toBuilder().setLease(lease))
+                    .build());
+        }
+        List<Step> all = new ArrayList<>(steps);
+        all.addFirst(new Step(acquisitions, 0, List.of(Upkeep.NOTHING, Upkeep.NOTHING)));
+        return all;
     }
 
     /** Without them most of the named writes would only be refused. */

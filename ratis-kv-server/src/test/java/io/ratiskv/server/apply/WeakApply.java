@@ -35,11 +35,6 @@ public final class WeakApply {
         WeakLeases.keepOneKey(state.tables().leases(), Math.max(nowMillis, state.logTimeMillis()));
     }
 
-    /** What protected ranges have seen is gone. Thread: apply. */
-    public static void forgetTokens(ReplicatedState state) {
-        WeakLeases.forgetTokens(state.tables().fences());
-    }
-
     /** Its queues, to be treated wrongly. Thread: apply. */
     public static QueueTable queues(ReplicatedState state) {
         return state.tables().queues();

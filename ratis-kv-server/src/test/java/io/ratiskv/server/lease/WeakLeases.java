@@ -24,9 +24,4 @@ public final class WeakLeases {
             }
         }
     }
-
-    /** Ranges stay protected, and have seen nothing. */
-    public static void forgetTokens(FenceTable fences) {
-        fences.list().forEach(range -> fences.put(range.withToken(0)));
-    }
 }

@@ -10,7 +10,7 @@ public final class RangePages {
     private RangePages() {}
 
     public static RangePage last(List<KeyVersion> found, boolean more, byte @Nullable [] nextKey, OptionalLong count) {
-        return new RangePage(found, true, more, nextKey, count);
+        return new RangePage(found, true, more, nextKey, count, Expiry.NEVER);
     }
 
     /**

@@ -24,6 +24,7 @@ abstract class BatchedWrites {
     long appliedLogTime = 1_000;
     Function<Command, Admission> admission = Batchers.NO_FACTS.admission();
     int copies = 1;
+    boolean holdsWrites;
     LongToIntFunction leaseKeys = Batchers.NO_FACTS.leaseKeys();
     WriteBatcher batcher = batcher(limits(4_096, 64 << 20, true));
 
@@ -55,7 +56,12 @@ abstract class BatchedWrites {
 
     WriteBatcher batcher(BatchLimits limits) {
         WriteFacts facts = new WriteFacts(
-                command -> admission.apply(command), () -> send -> copies, id -> leaseKeys.applyAsInt(id), () -> "");
+                command -> admission.apply(command),
+                () -> send -> copies,
+                id -> leaseKeys.applyAsInt(id),
+                () -> "",
+                status -> holdsWrites,
+                () -> null);
         return Batchers.plain(log, new LogClock(() -> appliedLogTime, clock), limits, propose, clock, facts);
     }
 

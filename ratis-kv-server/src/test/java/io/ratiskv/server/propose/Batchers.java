@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
 /** Creates batchers and their parts for tests without a whole member. */
 public final class Batchers {
     /** Admits every write, at the least cost. */
-    public static final WriteFacts NO_FACTS =
-            new WriteFacts(command -> Admission.Granted.FREE, () -> send -> 1, id -> 1, () -> "");
+    public static final WriteFacts NO_FACTS = new WriteFacts(
+            command -> Admission.Granted.FREE, () -> send -> 1, id -> 1, () -> "", status -> false, () -> null);
 
     private Batchers() {}
 

@@ -34,6 +34,19 @@ class WriteBatcherTest extends BatchedWrites {
     }
 
     @Test
+    void writes_wait_while_they_are_held_but_time_still_passes() {
+        holdsWrites = true;
+        submit("a");
+        var _ = batcher.passTime();
+        propose.runAll();
+        assertThat(log.batchSizes()).containsExactly(0);
+
+        holdsWrites = false;
+        tickAfter(BESIDE_AFTER);
+        assertThat(log.batchSizes()).containsExactly(0, 1);
+    }
+
+    @Test
     void a_batch_is_limited_by_bytes_and_by_command_count() {
         batcher = batcher(limits(3, 64 << 20, true));
         submit("a", "b", "c", "d");

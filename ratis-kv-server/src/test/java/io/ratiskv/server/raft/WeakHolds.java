@@ -1,11 +1,9 @@
 package io.ratiskv.server.raft;
 
-import io.ratiskv.protocol.Fence;
 import io.ratiskv.server.apply.ReplicatedState;
 import io.ratiskv.server.apply.WeakApply;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandBatch;
-import java.nio.file.Path;
 import java.util.List;
 
 /** Mutants in which leases and fencing violate their guarantees. */
@@ -35,38 +33,18 @@ public final class WeakHolds {
         };
     }
 
-    /** After a restart, or a snapshot, protected ranges have seen nothing. */
-    public static RaftParts fencesForgotten() {
-        return new RaftParts() {
-            private boolean past;
-
-            @Override
-            public List<byte[]> apply(ReplicatedState state, long term, long index, CommandBatch batch) {
-                if (!past) {
-                    WeakApply.forgetTokens(state);
-                }
-                past = true;
-                return state.apply(term, index, batch);
-            }
-
-            @Override
-            public void restored(Path store) {
-                past = false;
-            }
-        };
-    }
-
     /** Every write passes every fence. */
     public static RaftParts fencesUnchecked() {
         return new RaftParts() {
             @Override
             public List<byte[]> apply(ReplicatedState state, long term, long index, CommandBatch batch) {
-                // No range has seen a greater token than the newest revision.
-                Fence any = Fence.newBuilder().setToken(state.revision()).build();
                 CommandBatch.Builder passing = batch.toBuilder();
                 for (int i = 0; i < batch.getCommandsCount(); i++) {
                     Command.Builder command = batch.getCommands(i).toBuilder();
-                    passing.setCommands(i, command.clearFences().addFences(any));
+                    if (command.hasProtect()) {
+                        command.getProtectBuilder().setRemove(true);
+                    }
+                    passing.setCommands(i, command.clearFences());
                 }
                 return state.apply(term, index, passing.build());
             }

@@ -56,21 +56,9 @@ class WeakHoldsTest {
     }
 
     @Test
-    void the_forgotten_fences_sabotage_accepts_a_stale_token_after_a_restart() {
-        apply(RaftParts.STANDARD, 0, put(0));
-        apply(RaftParts.STANDARD, 0, protect());
-        apply(RaftParts.STANDARD, 0, fenced(2));
-        state.close();
-        open();
-        assertThat(apply(RaftParts.STANDARD, 0, fenced(1)).getError().getCode()).isEqualTo(ErrorCode.FENCE_STALE);
-        assertThat(apply(WeakHolds.fencesForgotten(), 0, fenced(1)).hasError()).isFalse();
-    }
-
-    @Test
     void the_unchecked_fences_sabotage_accepts_writes_with_a_stale_token_or_no_token() {
-        apply(RaftParts.STANDARD, 0, put(0));
-        apply(RaftParts.STANDARD, 0, protect());
-        apply(RaftParts.STANDARD, 0, fenced(2));
+        apply(WeakHolds.fencesUnchecked(), 0, protect());
+        assertThat(apply(RaftParts.STANDARD, 0, fenced(1)).getError().getCode()).isEqualTo(ErrorCode.FENCE_STALE);
         assertThat(apply(WeakHolds.fencesUnchecked(), 0, fenced(1)).hasError()).isFalse();
         assertThat(apply(WeakHolds.fencesUnchecked(), 0, put(0)).hasError()).isFalse();
     }

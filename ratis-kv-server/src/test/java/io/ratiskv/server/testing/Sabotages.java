@@ -73,7 +73,6 @@ final class Sabotages {
         // Leases and fences.
         BY_NAME.put("lease-early", () -> raft(WeakHolds.leasesEndEarly()));
         BY_NAME.put("lease-keys-left", () -> raft(WeakHolds.leaseKeysLeft()));
-        BY_NAME.put("fence-not-persisted", () -> raft(WeakHolds.fencesForgotten()));
         BY_NAME.put("fence-unchecked", () -> raft(WeakHolds.fencesUnchecked()));
         BY_NAME.put("clock-unguarded", Sabotages::unguardedClock);
         // Queues.

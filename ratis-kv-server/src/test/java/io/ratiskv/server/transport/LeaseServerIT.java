@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.ratiskv.protocol.CommitRequest;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.LeaseGrantRequest;
 import io.ratiskv.protocol.LeaseTimeToLiveRequest;
@@ -27,10 +28,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three members over real Ratis, otherwise idle: who ends a lease, and what followers know of its time. */
+/** Three members over real Ratis, otherwise idle: the expiry of leases and keys, and what followers know of it. */
 class LeaseServerIT {
     private static final int MEMBERS = 3;
     private static final long TTL_MS = 3_000;
+    /** Takes about 80 entries to delete. */
+    private static final int BACKLOG = 20_000;
+
+    private static final long MEASURING_ERROR_MS = 500;
 
     @TempDir
     Path root;
@@ -43,6 +48,10 @@ class LeaseServerIT {
     void start_three_members() throws Exception {
         cluster = EmbeddedCluster.numberedFrom(0, root, MEMBERS, RawClient.LONG_DEADLINE)
                 .start();
+        connect();
+    }
+
+    private void connect() throws Exception {
         for (int i = 0; i < MEMBERS; i++) {
             clients.add(new RawClient(new InetSocketAddress(
                             InetAddress.getLoopbackAddress(), cluster.member(i).clientPort()))
@@ -118,6 +127,54 @@ class LeaseServerIT {
             assertThat(range.getRange().getRevision()).isEqualTo(revision + 1);
             assertThat(status(member).getLeases()).isZero();
         }
+    }
+
+    @Test
+    @Tag("real-time")
+    void no_member_returns_a_key_that_has_expired_in_an_outage_or_waits_for_its_deletion() throws Exception {
+        await().until(() -> leader() >= 0);
+        RawClient leader = clients.get(leader());
+        for (int first = 0; first < BACKLOG; first += 1_000) {
+            CommitRequest.Builder commit = CommitRequest.newBuilder().setReadRevision(1);
+            for (int i = first; i < first + 1_000; i++) {
+                commit.addWritesBuilder().getPutBuilder().setKey(session(i)).setTtlMs(2 * TTL_MS);
+            }
+            assertThat(ask(leader, Request.newBuilder().setCommit(commit)).hasCommit())
+                    .isTrue();
+        }
+        ask(
+                leader,
+                Request.newBuilder()
+                        .setPut(PutRequest.newBuilder().setKey(session(BACKLOG)).setTtlMs(600_000)));
+        RangeRequest.Builder last = RangeRequest.newBuilder().setKey(session(BACKLOG - 1));
+        long expiresAt = ask(leader, Request.newBuilder().setRange(last))
+                .getRange()
+                .getKvs(0)
+                .getExpiresAtMs();
+        stop_them();
+        await().until(() -> System.currentTimeMillis() > expiresAt + MEASURING_ERROR_MS);
+
+        clients.clear();
+        cluster.start();
+        connect();
+
+        RangeRequest.Builder count = RangeRequest.newBuilder()
+                .setKey(session(BACKLOG - 10))
+                .setRangeEnd(session(BACKLOG + 1))
+                .setCountOnly(true);
+        for (RawClient member : clients) {
+            assertThat(ask(member, Request.newBuilder().setRange(last)).getRange())
+                    .satisfies(range -> assertThat(range.getRevision()).isPositive())
+                    .satisfies(range -> assertThat(range.getKvsList()).isEmpty());
+            assertThat(ask(member, Request.newBuilder().setRange(count))
+                            .getRange()
+                            .getCount())
+                    .isEqualTo(1);
+        }
+    }
+
+    private static ByteString session(int number) {
+        return ByteString.copyFromUtf8("sessions/%06d".formatted(number));
     }
 
     private int leader() throws IOException {

@@ -15,6 +15,7 @@ import io.ratiskv.client.Put;
 import io.ratiskv.client.QueueInfo;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.Txn;
+import io.ratiskv.client.recipes.FencedLock;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.GatewayProcess;
 import io.ratiskv.jepsen.cluster.LocalCluster;
@@ -349,7 +350,7 @@ class HttpApiIT {
     @Test
     void a_protected_range_needs_its_fencing_token() {
         db.admin().protect(KeyRange.prefix("fenced/"));
-        long token = db.put("lock", "").revision();
+        long token = FencedLock.of(db, "locks/fenced", Duration.ofMinutes(10)).lockAndGetFence();
         String commit = "{'puts': [{'key': 'fenced/a', 'value': ''}], 'fences': [%s]}";
 
         assertThat(api.call(COMMIT, commit.formatted("")).problem()).isEqualTo("409 fenced puts[0]");
@@ -776,9 +777,14 @@ class HttpApiIT {
     }
 
     @Test
-    void a_fencing_token_is_ignored_in_a_commit_that_writes_no_protected_key() {
-        api.ok(COMMIT, "{'puts': [{'key': 'unfenced', 'value': 'a'}], 'fences': [{'token': '1'}]}");
+    void a_fencing_token_is_checked_in_a_commit_that_writes_no_protected_key() {
+        FencedLock lock = FencedLock.of(db, "locks/unfenced", Duration.ofMinutes(10));
+        long token = lock.lockAndGetFence();
+        String commit = "{'puts': [{'key': 'unfenced', 'value': '%s'}], 'fences': [{'token': '%d'}]}";
+        api.ok(COMMIT, commit.formatted("a", token));
+        lock.unlock();
 
+        assertThat(api.call(COMMIT, commit.formatted("b", token)).problem()).isEqualTo("409 fenced fences[0]");
         assertThat(api.ok("GET /v1/keys/unfenced", "").at("/value")).isEqualTo("a");
     }
 

@@ -145,7 +145,8 @@ final class CommitRoute {
     private Optional<String> entryOf(RejectedException rejected) {
         for (int i = 0; i < fences.size(); i++) {
             String token = Long.toString(fences.get(i).token());
-            if (rejected.detail().equals(ErrorDetail.of(ErrorDetail.Kind.UNISSUED_FENCE, token))) {
+            if (rejected.detail().equals(ErrorDetail.of(ErrorDetail.Kind.UNISSUED_FENCE, token))
+                    || rejected.detail().equals(ErrorDetail.of(ErrorDetail.Kind.RELEASED_FENCE, token))) {
                 return Optional.of("fences[" + i + "]");
             }
         }
