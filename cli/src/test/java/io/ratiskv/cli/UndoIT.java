@@ -95,6 +95,10 @@ final class UndoIT {
         assertThat(db.range(Range.prefix("a b/")).entries())
                 .extracting(entry -> entry.valueText())
                 .containsExactly("one", "good");
+        db.delete("a b/1");
+        assertThat(run("undo 'a b/1' 'a b/2' --range --since 10m --only-deletes")
+                        .out())
+                .contains("kvctl undo 'a b/1' 'a b/2' --range --only-deletes --revisions ");
     }
 
     @Test

@@ -234,6 +234,11 @@ public final class TxnParser {
             throw new TxnSyntaxException(
                     range.line(), "an empty key would delete every key; use 'del all' if that is intended");
         }
+        if (range.is("between") && tokens.get(at - 2).bytes().isEmpty()) {
+            throw new TxnSyntaxException(
+                    range.line(),
+                    "an empty key would delete every key below the end; write hex:00 if that is intended");
+        }
         if (range.kind() == Token.Kind.ARGUMENT && (range.is("all") || (isOpenRange(range) && isKeyMissing()))) {
             // A script may have run del "$KEY" [prev] with a keyword in KEY.
             throw new TxnSyntaxException(

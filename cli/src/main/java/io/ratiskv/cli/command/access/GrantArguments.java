@@ -2,6 +2,7 @@ package io.ratiskv.cli.command.access;
 
 import io.ratiskv.cli.command.common.EncodingOptions;
 import io.ratiskv.cli.command.common.KeyFlags;
+import io.ratiskv.cli.command.common.RangeOption;
 import io.ratiskv.cli.session.UsageException;
 import io.ratiskv.client.Grant;
 import io.ratiskv.client.KeyRange;
@@ -43,11 +44,26 @@ final class GrantArguments {
     private KeyFlags flags = new KeyFlags();
 
     @Mixin
+    private RangeOption rangeOption = new RangeOption();
+
+    @Mixin
     private EncodingOptions encoding = new EncodingOptions();
 
     /** Returns the name of the role or user. */
     String name() {
         return name;
+    }
+
+    /** Returns the grants to add to a role. */
+    List<Grant> toGrant() {
+        rangeOption.check(start, end, flags);
+        return grants();
+    }
+
+    /** Returns the grants to remove from a role. */
+    List<Grant> toRevoke() {
+        rangeOption.checkRemoval(start, end, flags);
+        return grants();
     }
 
     /** Returns one grant, or two for {@code read-write}. */

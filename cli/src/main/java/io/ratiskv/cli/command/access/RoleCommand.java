@@ -63,7 +63,7 @@ public final class RoleCommand extends CommandGroup {
 
         @Override
         public Integer call() {
-            List<Grant> grants = what.grants();
+            List<Grant> grants = what.toGrant();
             try (KvClient db = session.connect()) {
                 db.accessControl().grant(what.name(), grants);
                 return did(session, "granted to", what.name());
@@ -74,14 +74,15 @@ public final class RoleCommand extends CommandGroup {
     @Command(
             name = "revoke",
             description = "Revokes a grant. Specify it exactly as it was granted: part of a range cannot be revoked.",
-            footer = {"  kvctl role revoke orders write orders/ --prefix"})
+            footer = {"  kvctl role revoke orders write orders/ --prefix", "  kvctl role revoke orders read a m --range"
+            })
     static final class Revoke extends SessionCommand {
         @Mixin
         private GrantArguments what = new GrantArguments();
 
         @Override
         public Integer call() {
-            List<Grant> grants = what.grants();
+            List<Grant> grants = what.toRevoke();
             try (KvClient db = session.connect()) {
                 BindingNotes.printedBy(session, db).revoke(what.name(), grants);
                 return did(session, "revoked from", what.name());

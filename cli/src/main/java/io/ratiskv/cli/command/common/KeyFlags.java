@@ -17,8 +17,8 @@ public final class KeyFlags {
     @Option(names = "--all", description = "Select all keys.")
     private boolean all;
 
-    /** Returns whether an empty START is allowed, in which case it selects all keys. */
-    public boolean isOpen() {
+    /** Returns whether an empty START would select all keys. */
+    boolean isOpen() {
         return prefix || fromKey;
     }
 

@@ -1,6 +1,5 @@
 package io.ratiskv.cli.command.common;
 
-import io.ratiskv.cli.session.UsageException;
 import io.ratiskv.client.KeyRange;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -22,23 +21,15 @@ public final class KeySelection {
         return flags.range(start, end, encoding, startAloneIsOneKey);
     }
 
-    /** Returns whether the range was given as START and END. */
-    public boolean hasEnd() {
-        return end != null;
+    /** Returns the key or range that a command changes; see {@link RangeOption#check}. */
+    public KeyRange rangeToChange(EncodingOptions encoding, RangeOption option) {
+        option.check(start, end, flags);
+        return range(encoding, true);
     }
 
-    /** Returns whether an empty START selects all keys, as an unset variable in a script would. */
-    public boolean isEmptyPrefix() {
-        return flags.isOpen() && "".equals(start);
-    }
-
-    /**
-     * Like {@link #range}, but rejects an empty START, so that an unset variable in a script does not delete all keys.
-     */
-    public KeyRange rangeToDelete(EncodingOptions encoding) {
-        if (isEmptyPrefix()) {
-            throw new UsageException("START is empty, which would delete every key; use --all if that is intended");
-        }
+    /** Returns the key or range of a stored protection; see {@link RangeOption#checkRemoval}. */
+    public KeyRange storedRange(EncodingOptions encoding, RangeOption option) {
+        option.checkRemoval(start, end, flags);
         return range(encoding, true);
     }
 }

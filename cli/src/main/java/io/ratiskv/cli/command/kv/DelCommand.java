@@ -2,12 +2,12 @@ package io.ratiskv.cli.command.kv;
 
 import io.ratiskv.cli.command.common.EncodingOptions;
 import io.ratiskv.cli.command.common.KeySelection;
+import io.ratiskv.cli.command.common.RangeOption;
 import io.ratiskv.cli.command.common.SessionCommand;
 import io.ratiskv.cli.output.Format;
 import io.ratiskv.cli.output.Output;
 import io.ratiskv.cli.output.Row;
 import io.ratiskv.cli.session.ExitCode;
-import io.ratiskv.cli.session.UsageException;
 import io.ratiskv.client.Delete;
 import io.ratiskv.client.DeleteResult;
 import io.ratiskv.client.KvClient;
@@ -38,20 +38,12 @@ public final class DelCommand extends SessionCommand {
     @Option(names = "--prev", description = "Print the deleted keys and values.")
     private boolean previous;
 
-    @Option(names = "--range", description = "Confirm that START and END are a range, not two keys. Required with END.")
-    private boolean isConfirmedRange;
+    @Mixin
+    private RangeOption range = new RangeOption();
 
     @Override
     public Integer call() {
-        if (isConfirmedRange && !keys.hasEnd()) {
-            throw new UsageException("--range needs START and END");
-        }
-        // Other tools read two arguments as two keys.
-        if (keys.hasEnd() && !isConfirmedRange) {
-            throw new UsageException("two arguments are a range, not two keys, so nothing was deleted; add --range to"
-                    + " delete every key from START (inclusive) to END (exclusive), or delete each key separately");
-        }
-        Delete delete = Delete.of(keys.rangeToDelete(encoding));
+        Delete delete = Delete.of(keys.rangeToChange(encoding, range));
         try (KvClient db = session.connect()) {
             DeleteResult result = new StepwiseDelete(
                             fences.on(db), () -> db.admin().protectedRanges(), session.console())

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
         description = "Reads a key. Exits with 1 if it does not exist.",
         footer = {
             "  kvctl get greeting                       the value",
-            "  kvctl get greeting -o json               with its revisions and expiry",
+            "  kvctl get greeting -o json               with its revisions, and its lease or expiry",
             "  kvctl get greeting --rev 17              the value at revision 17",
             "  kvctl get logo --raw > logo.png          the exact bytes",
             "  kvctl get a --consistency bounded --max-age 500ms"

@@ -15,14 +15,15 @@ final class KvRows {
         if (withValue) {
             row.bytes("value", entry.value(), encoding);
         }
-        return format == Format.SIMPLE ? row : revisions(row, entry);
+        return format == Format.SIMPLE ? row : revisions(row, entry, format);
     }
 
-    private static Row revisions(Row row, KeyValue entry) {
+    private static Row revisions(Row row, KeyValue entry, Format format) {
         row.number("modRevision", entry.modRevision())
                 .number("createRevision", entry.createRevision())
                 .number("version", entry.version());
         entry.expiresAt().ifPresent(time -> row.text("expiresAt", time.toString()));
-        return row;
+        // A table has only one optional column.
+        return format == Format.JSON && entry.lease() != 0 ? row.number("lease", entry.lease()) : row;
     }
 }

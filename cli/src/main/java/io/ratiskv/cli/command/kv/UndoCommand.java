@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.ratiskv.cli.command.common.EncodingOptions;
 import io.ratiskv.cli.command.common.KeySelection;
 import io.ratiskv.cli.command.common.ProgressLine;
+import io.ratiskv.cli.command.common.RangeOption;
 import io.ratiskv.cli.command.common.SessionCommand;
 import io.ratiskv.cli.output.Format;
 import io.ratiskv.cli.session.Access;
@@ -65,6 +66,7 @@ public final class UndoCommand extends SessionCommand {
             "--prefix",
             "--from-key",
             "--all",
+            "--range",
             "--hex",
             "--base64",
             "--escaped",
@@ -81,6 +83,9 @@ public final class UndoCommand extends SessionCommand {
 
     @Mixin
     private KeySelection selection = new KeySelection();
+
+    @Mixin
+    private RangeOption rangeOption = new RangeOption();
 
     @Mixin
     private EncodingOptions encoding = new EncodingOptions();
@@ -141,7 +146,7 @@ public final class UndoCommand extends SessionCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        KeyRange keys = selection.range(encoding, true);
+        KeyRange keys = selection.rangeToChange(encoding, rangeOption);
         checkOptions();
         UndoWindow named = revisions == null ? null : UndoWindow.ofRevisions(revisions);
         UndoReport report = new UndoReport(session.output(Format.TABLE), session.console(), encoding.encoding(), apply);
@@ -156,9 +161,6 @@ public final class UndoCommand extends SessionCommand {
     }
 
     private void checkOptions() {
-        if (selection.isEmptyPrefix()) {
-            throw new UsageException("START is empty, which would select every key; use --all if that is intended");
-        }
         if ((since == null) == (revisions == null && source.isEmpty())) {
             throw new UsageException("specify --since, or one or both of --revisions and --source");
         }

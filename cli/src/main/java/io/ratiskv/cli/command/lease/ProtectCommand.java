@@ -4,6 +4,7 @@ import io.ratiskv.cli.command.common.CommandGroup;
 import io.ratiskv.cli.command.common.ConnectedCommand;
 import io.ratiskv.cli.command.common.EncodingOptions;
 import io.ratiskv.cli.command.common.KeySelection;
+import io.ratiskv.cli.command.common.RangeOption;
 import io.ratiskv.cli.command.common.SessionCommand;
 import io.ratiskv.cli.output.Format;
 import io.ratiskv.cli.output.Row;
@@ -32,15 +33,19 @@ public final class ProtectCommand extends CommandGroup {
     /** Base class of the commands that add or remove a protection. */
     private abstract static class Change extends SessionCommand {
         @Mixin
-        private KeySelection keys = new KeySelection();
+        KeySelection keys = new KeySelection();
 
         @Mixin
-        private EncodingOptions encoding = new EncodingOptions();
+        RangeOption range = new RangeOption();
+
+        @Mixin
+        EncodingOptions encoding = new EncodingOptions();
 
         /** Makes the change, prints the result, and returns whether anything changed. */
-        final boolean make(BiPredicate<Admin, KeyRange> change, String changedText, String sameText) {
+        final boolean make(
+                BiPredicate<Admin, KeyRange> change, KeyRange selected, String changedText, String sameText) {
             try (KvClient db = session.connect()) {
-                boolean changed = change.test(db.admin(), keys.range(encoding, true));
+                boolean changed = change.test(db.admin(), selected);
                 session.output(Format.SIMPLE).one(new Row().flag("changed", changed), changed ? changedText : sameText);
                 return changed;
             }
@@ -54,7 +59,7 @@ public final class ProtectCommand extends CommandGroup {
     static final class Add extends Change {
         @Override
         public Integer call() {
-            make(Admin::protect, "protected", "was already protected");
+            make(Admin::protect, keys.rangeToChange(encoding, range), "protected", "was already protected");
             return ExitCode.OK;
         }
     }
@@ -67,7 +72,9 @@ public final class ProtectCommand extends CommandGroup {
     static final class Remove extends Change {
         @Override
         public Integer call() {
-            return make(Admin::unprotect, "no longer protected", "was not protected") ? ExitCode.OK : ExitCode.NO;
+            return make(Admin::unprotect, keys.storedRange(encoding, range), "no longer protected", "was not protected")
+                    ? ExitCode.OK
+                    : ExitCode.NO;
         }
     }
 
