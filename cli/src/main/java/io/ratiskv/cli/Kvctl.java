@@ -111,7 +111,12 @@ public final class Kvctl implements Callable<Integer> {
         CommandLine line = commandLine(console, clients, words);
         int exitCode = line.execute(words);
         console.out().flush();
-        // Write errors are ignored: a reader such as 'head' closes the pipe when it has enough.
+        // The errors of a pipe are ignored: a reader such as 'head' closes it when it has enough.
+        if (exitCode == ExitCode.OK && console.out().checkError() && console.outIsFile()) {
+            console.note("kvctl: the command was carried out, but its output is incomplete, because the file cannot be"
+                    + " written; check the free disk space");
+            exitCode = ExitCode.LOCAL;
+        }
         console.err().flush();
         return exitCode;
     }

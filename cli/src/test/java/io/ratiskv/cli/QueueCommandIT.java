@@ -7,15 +7,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.cli.console.QueueMember;
 import io.ratiskv.cli.session.ClientFactory;
+import io.ratiskv.cli.session.Console;
 import io.ratiskv.cli.session.ExitCode;
+import io.ratiskv.cli.session.StandardOutput;
 import io.ratiskv.client.Consume;
 import io.ratiskv.client.Deliveries;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.QueueSpec;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.PrintStream;
+import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +30,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,6 +88,40 @@ final class QueueCommandIT {
     }
 
     @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void a_pipe_gets_one_message_and_a_file_gets_all() throws Exception {
+        Path fifo = directory.resolve("fifo");
+        assertThat(new ProcessBuilder("mkfifo", fifo.toString()).start().waitFor(TIMEOUT))
+                .isTrue();
+        try (RandomAccessFile pipe = new RandomAccessFile(fifo.toFile(), "rw")) {
+            assertThat(kvctl(pipe.getFD(), "", "queue take orders --until-empty"))
+                    .isEqualTo(ExitCode.USAGE);
+            assertThat(kvctl(pipe.getFD(), "", "queue take orders --messages 2"))
+                    .isEqualTo(ExitCode.USAGE);
+            assertThat(kvctl(pipe.getFD(), "queue take orders --until-empty --messages 1", "batch"))
+                    .isEqualTo(ExitCode.USAGE);
+            assertThat(err.toString(UTF_8)).contains("a pipe can lose messages", "--exec");
+            assertThat(kvctl(pipe.getFD(), "", "queue take orders")).isZero();
+            assertThat(pipe.readLine()).isEqualTo("one");
+        }
+        Path saved = directory.resolve("saved");
+        try (FileOutputStream file = new FileOutputStream(saved.toFile(), true)) {
+            assertThat(kvctl(file.getFD(), "", "queue take orders --until-empty"))
+                    .isZero();
+        }
+        assertThat(saved).hasContent("two\nthree\n");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void a_command_fails_if_the_file_of_its_output_is_full() throws IOException {
+        try (FileOutputStream full = new FileOutputStream("/dev/full")) {
+            assertThat(kvctl(full.getFD(), "", "queue peek orders")).isEqualTo(ExitCode.LOCAL);
+        }
+        assertThat(err.toString(UTF_8)).contains("its output is incomplete");
+    }
+
+    @Test
     void consumers_held_groups_and_the_reasons_of_failures_are_shown() throws InterruptedException {
         db.queues().define(QueueSpec.of("mails"));
         long failed = db.queues().send(Message.to("mails").group("ann"));
@@ -129,6 +171,18 @@ final class QueueCommandIT {
             }
         };
         return Kvctl.run(TestConsole.of(directory, environment(), "", out, err), ClientFactory.OVER_NETWORK, arguments);
+    }
+
+    private int kvctl(FileDescriptor out, String input, String line) {
+        Console console = new Console(
+                new ByteArrayInputStream(input.getBytes(UTF_8)),
+                new StandardOutput(out),
+                new PrintStream(err, true, UTF_8),
+                environment(),
+                directory,
+                false,
+                false);
+        return Kvctl.run(console, ClientFactory.OVER_NETWORK, line.split(" "));
     }
 
     private String printed(String... arguments) {

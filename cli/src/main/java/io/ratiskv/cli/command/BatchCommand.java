@@ -32,8 +32,9 @@ import picocli.CommandLine.Parameters;
         description = {
             "Runs the commands in a file, one per line, over a single connection. This is far faster"
                     + " than starting kvctl for each command.",
-            "Stops at the first line that fails and exits with its exit code. A negative result (exit"
-                    + " code 1), such as a missing key, is not a failure.",
+            "Stops at the first line that fails and exits with its exit code. A cas, txn or add whose condition does not"
+                    + " hold fails with 1, as do 'queue send' and 'security require' if they refuse. Other negative"
+                    + " results, such as a missing key, are not failures.",
             "With -o json, prints one line of JSON per command, with the line number, the exit code,"
                     + " the result, and its standard error."
         },
@@ -80,7 +81,7 @@ final class BatchCommand extends SessionCommand {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 number++;
                 int code = json ? result(commands, line, number) : show(commands, line, number);
-                if (code != ExitCode.OK && code != ExitCode.NO) {
+                if (commands.isFailure(code)) {
                     result = result == ExitCode.OK ? code : result;
                     if (!keepGoing) {
                         break;
@@ -109,7 +110,7 @@ final class BatchCommand extends SessionCommand {
     private int show(LineCommands commands, String line, int number) {
         Console console = session.console();
         int code = commands.run(line, console.out(), console.err());
-        if (code != ExitCode.OK && code != ExitCode.NO) {
+        if (commands.isFailure(code)) {
             console.note("  -> failed at line " + number + ": "
                     + (line.length() > SHOWN_CHARS_MAX ? line.substring(0, SHOWN_CHARS_MAX) + "…" : line));
         }
@@ -120,6 +121,9 @@ final class BatchCommand extends SessionCommand {
         CapturedOutput out = new CapturedOutput();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         int code = commands.run(line, new PrintStream(out, false, UTF_8), new PrintStream(err, false, UTF_8));
+        if (out.tooLarge && !commands.isFailure(code)) {
+            code = ExitCode.LOCAL;
+        }
         if (line.isBlank()) {
             return code;
         }

@@ -47,6 +47,9 @@ final class LineCommands implements AutoCloseable {
             "quota",
             "security");
 
+    /** The commands whose negative result means that a requested change was not made. */
+    private static final Set<String> CONDITIONAL = Set.of("cas", "txn", "add", "queue send", "security require");
+
     /** Standard input of a line. An empty stream would make {@code --file -} write an empty value or message. */
     private static final InputStream NO_INPUT = new InputStream() {
         @Override
@@ -63,6 +66,7 @@ final class LineCommands implements AutoCloseable {
     private final Session session;
     private final CommandRunner runner;
     private final SharedClient client;
+    private boolean isConditional;
 
     LineCommands(Session session, CommandRunner runner) {
         this.session = session;
@@ -104,13 +108,24 @@ final class LineCommands implements AutoCloseable {
             console.note("kvctl: '" + String.join(" ", words) + "' is not available here: " + refusal.get());
             return ExitCode.USAGE;
         }
+        isConditional = CONDITIONAL.contains(arguments.get(0))
+                || CONDITIONAL.contains(arguments.get(0) + " " + subcommand(arguments));
         // Adds the global options after the command's name, unless the line has them already.
+        List<String> own = arguments.stream()
+                .takeWhile(word -> !word.equals("--"))
+                .map(word -> word.split("=", 2)[0])
+                .toList();
         session.givenOptions().forEach((name, value) -> {
-            if (!arguments.contains(name) && !(name.equals("--output") && arguments.contains("-o"))) {
+            if (!own.contains(name) && !(name.equals("--output") && own.contains("-o"))) {
                 arguments.addAll(1, List.of(name, value));
             }
         });
         return runner.run(console, client, arguments.toArray(String[]::new));
+    }
+
+    /** Returns whether this exit code of the last line is a failure. A missing key, for example, is only an answer. */
+    boolean isFailure(int code) {
+        return code != ExitCode.OK && (code != ExitCode.NO || isConditional);
     }
 
     private Optional<String> refusal(List<String> arguments, PrintStream out) {
@@ -125,6 +140,9 @@ final class LineCommands implements AutoCloseable {
         }
         if (!out.equals(session.console().out())) {
             return Optional.of("with -o json, batch would acknowledge the messages before it prints them");
+        }
+        if (session.console().outIsPipe()) {
+            return Optional.of("a pipe can lose messages after they are acknowledged; redirect the output to a file");
         }
         return arguments.contains("--until-empty")
                 ? Optional.empty()

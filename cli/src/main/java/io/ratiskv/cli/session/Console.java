@@ -1,11 +1,8 @@
 package io.ratiskv.cli.session;
 
-import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -32,17 +29,28 @@ public record Console(
     public static Console ofProcess() {
         return new Console(
                 System.in,
-                stream(FileDescriptor.out),
-                stream(FileDescriptor.err),
+                new StandardOutput(FileDescriptor.out),
+                new StandardOutput(FileDescriptor.err),
                 System.getenv(),
                 Path.of("").toAbsolutePath(),
                 Boolean.getBoolean("kvctl.out.terminal"),
                 Boolean.getBoolean("kvctl.err.terminal"));
     }
 
-    private static PrintStream stream(FileDescriptor descriptor) {
-        return new PrintStream(
-                new BufferedOutputStream(new FileOutputStream(descriptor), 1 << 13), false, StandardCharsets.UTF_8);
+    /** Returns whether standard output is redirected to a file. */
+    public boolean outIsFile() {
+        return out instanceof StandardOutput real && real.isFile();
+    }
+
+    /** Returns whether standard output is a pipe or a socket, which accepts data that its reader may never use. */
+    public boolean outIsPipe() {
+        // Not every launcher reports a terminal.
+        return out instanceof StandardOutput real && !real.isFile() && !outIsTerminal && System.console() == null;
+    }
+
+    /** Forces standard output to the disk, and returns false if that fails or it is not a regular file. */
+    public boolean syncOut() {
+        return out instanceof StandardOutput real && real.sync();
     }
 
     /**

@@ -39,11 +39,13 @@ import picocli.CommandLine.Parameters;
             "Consumes messages one at a time: prints each or runs a command for it, then acknowledges it.",
             "A message whose command fails is redelivered later and eventually becomes a dead letter."
                     + " If the output cannot be written, the message stays in the queue and kvctl exits with 6."
-                    + " After Ctrl-C or SIGTERM the current message has 10 seconds to finish."
+                    + " After Ctrl-C or SIGTERM the current message has 10 seconds to finish.",
+            "A file is synced to the disk before each acknowledgement. A pipe gets only one message, because its reader"
+                    + " could exit without using the others; use --exec for more."
         },
         footer = {
             "  kvctl queue take orders                                  wait for the next message",
-            "  kvctl queue take orders --until-empty -o json            all messages that are ready",
+            "  kvctl queue take orders --until-empty -o json >> saved   all messages that are ready",
             "  kvctl queue take orders --exec ./handle                  run until interrupted",
             "  kvctl queue take orders --until-empty --exec 'jq .id'"
         })
@@ -84,6 +86,11 @@ final class QueueTakeCommand extends SessionCommand {
         if (messages != null && messages < 1) {
             throw new UsageException("--messages must be 1 or more, is " + messages);
         }
+        if (exec == null && limit() > 1 && session.console().outIsPipe()) {
+            throw new UsageException(
+                    "a pipe can lose messages after they are acknowledged, so none was taken; pass each"
+                            + " to its reader with --exec CMD, redirect the output to a file, or take one with --messages 1");
+        }
         try (KvClient db = session.connect();
                 ShutdownSignal shutdown = new ShutdownSignal(() -> {})) {
             int code;
@@ -99,9 +106,14 @@ final class QueueTakeCommand extends SessionCommand {
         }
     }
 
+    private long limit() {
+        return messages != null ? messages : exec == null && !untilEmpty ? 1 : Long.MAX_VALUE;
+    }
+
     private int takeAll(KvClient db, Deliveries taken, Duration handlerTime, ShutdownSignal shutdown)
             throws InterruptedException {
-        long left = messages != null ? messages : exec == null && !untilEmpty ? 1 : Long.MAX_VALUE;
+        long left = limit();
+        boolean isDurable = exec == null && session.console().syncOut();
         long failed = 0;
         RowSink shown = session.output(Format.SIMPLE).live();
         while (left > 0 && !shutdown.isAsked()) {
@@ -113,14 +125,15 @@ final class QueueTakeCommand extends SessionCommand {
             }
             if (next.isEmpty()) {
                 if (untilEmpty && isEmpty(db)) {
-                    break;
+                    left = 0;
                 }
                 continue;
             }
             left--;
             Delivery delivery = next.get();
             int code = process(delivery, shown, handlerTime);
-            if (session.console().out().checkError()) {
+            if (session.console().out().checkError()
+                    || (isDurable && !session.console().syncOut())) {
                 session.console()
                         .note("kvctl: standard output cannot be written (closed pipe or full disk); message "
                                 + delivery.message().id() + " stays in queue " + name);
@@ -133,7 +146,9 @@ final class QueueTakeCommand extends SessionCommand {
                 failed++;
             }
         }
-        return failed == 0 ? ExitCode.OK : ExitCode.NO;
+        // A signal is the normal end only of a run that has no other.
+        boolean isCutShort = left > 0 && (untilEmpty || limit() != Long.MAX_VALUE);
+        return failed == 0 && !isCutShort ? ExitCode.OK : ExitCode.NO;
     }
 
     private boolean isEmpty(KvClient db) {
