@@ -112,7 +112,7 @@ final class OneMemberIT {
 
     @Test
     @Order(2)
-    void settings_load_in_one_commit_up_to_the_limit_and_beyond_it_load_warns_and_prune_is_rejected() throws Exception {
+    void settings_load_in_one_commit_up_to_the_limit_and_are_rejected_beyond_it() throws Exception {
         Path file = directory.resolve("application.properties");
         String[] load = {"load", file.toString(), "--key-prefix", "settings/"};
         String[] prune = {"load", file.toString(), "--key-prefix", "settings/", "--prune"};
@@ -120,8 +120,13 @@ final class OneMemberIT {
                 file, IntStream.range(0, 4_097).mapToObj(i -> "s" + i + "=1").toList());
 
         assertThat(kvctl.here(prune).expect(5).err()).contains("do not fit into one commit; nothing was written");
+        assertThat(kvctl.here(load).expect(5).err()).contains("nothing was written. Divide the file");
         assertThat(count("settings/")).isZero();
-        assertThat(kvctl.here(load).expect(0).err()).contains("warning", "written in several");
+        Files.write(
+                file, IntStream.range(0, 4_096).mapToObj(i -> "s" + i + "=1").toList());
+        kvctl.here(load).expect(0);
+        Files.writeString(file, "s4096=1\n");
+        kvctl.here(load).expect(0);
         assertThat(count("settings/")).isEqualTo(4_097);
 
         Files.write(
@@ -137,6 +142,18 @@ final class OneMemberIT {
                         .map(found -> found.group(1))
                         .distinct())
                 .hasSize(1);
+    }
+
+    @Test
+    @Order(2)
+    void a_file_with_a_repeated_key_is_refused_before_a_row_is_written() throws Exception {
+        Files.writeString(directory.resolve("twice.csv"), "id,name\n1,ann\n2,bob\n1,carl\n");
+
+        assertThat(kvctl.here("load twice.csv --key-prefix twice/ --key-field id --batch 1".split(" "))
+                        .expect(2)
+                        .err())
+                .contains("line 4: an earlier row also has the key 'twice/1'", "nothing was written");
+        assertThat(count("twice/")).isZero();
     }
 
     @Test

@@ -80,7 +80,8 @@ final class CsvRows implements RowSource {
         if (fields.size() < names.size()) {
             throw new BadRowException(start, "has " + fields.size() + " fields, but the header has " + names.size());
         }
-        return mapping.map(new JsonValue.Document(row), Optional.empty(), start);
+        // Spreadsheets leave spaces around values, which would make the key hard to find.
+        return mapping.map(new JsonValue.Document(row), Optional.empty(), start, CsvHeader::trimmed);
     }
 
     @Override

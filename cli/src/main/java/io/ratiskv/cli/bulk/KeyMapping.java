@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /**
  * Maps a row of named fields to a key and a value.
@@ -30,6 +31,12 @@ public record KeyMapping(String prefix, List<String> keyFields, String separator
 
     @Override
     public Optional<SourceRow> map(JsonValue row, Optional<String> name, long line) throws BadRowException {
+        return map(row, name, line, UnaryOperator.identity());
+    }
+
+    /** Maps a row, and applies {@code keyText} to the text of each key field. */
+    Optional<SourceRow> map(JsonValue row, Optional<String> name, long line, UnaryOperator<String> keyText)
+            throws BadRowException {
         if (name.isPresent() && fields().isEmpty() && !(row instanceof JsonValue.Document)) {
             // A flat map of names to values.
             return Optional.of(new SourceRow(Bytes.of(prefix + name.get()), Bytes.of(text(row)), line));
@@ -45,7 +52,7 @@ public record KeyMapping(String prefix, List<String> keyFields, String separator
         StringBuilder key = new StringBuilder(prefix);
         String between = "";
         for (String field : keyFields) {
-            key.append(between).append(keyPart(document, field, name, line));
+            key.append(between).append(keyPart(document, field, name, line, keyText));
             between = separator;
         }
         JsonValue value = document;
@@ -62,7 +69,8 @@ public record KeyMapping(String prefix, List<String> keyFields, String separator
         return value instanceof JsonValue.Text string ? string.text() : value.compact();
     }
 
-    private static String keyPart(JsonValue.Document row, String field, Optional<String> name, long line)
+    private static String keyPart(
+            JsonValue.Document row, String field, Optional<String> name, long line, UnaryOperator<String> keyText)
             throws BadRowException {
         JsonValue part = row.fields().get(field);
         if (part == null && field.equals(NAME_OF_ROW) && name.isPresent()) {
@@ -72,8 +80,7 @@ public record KeyMapping(String prefix, List<String> keyFields, String separator
             throw noField(row, field, line);
         }
         String text = part instanceof JsonValue.Text string
-                // Spreadsheets leave spaces around values, which would make the key hard to find.
-                ? CsvHeader.trimmed(string.text())
+                ? keyText.apply(string.text())
                 : part instanceof JsonValue.Numeral number ? number.digits() : "";
         if (text.isEmpty()) {
             throw new BadRowException(

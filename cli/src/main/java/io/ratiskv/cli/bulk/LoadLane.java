@@ -29,7 +29,7 @@ final class LoadLane {
     private static final ExponentialBackoff BACKOFF =
             new ExponentialBackoff(Duration.ofMillis(50), Duration.ofSeconds(1));
 
-    /** The rows of the lane up to row {@code after}. A repeated key has its last value. */
+    /** The rows of the lane up to row {@code after}. */
     private record Batch(long after, long firstLine, long lastLine, Map<Bytes, SourceRow> rows) {
         static final Batch LAST = new Batch(-1, 0, 0, Map.of());
 

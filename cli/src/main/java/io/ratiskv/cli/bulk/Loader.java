@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.zip.CRC32;
 
 /**
- * Writes the rows of a file to the cluster. Rows are assigned to lanes by key, so the rows of one key stay in order.
+ * Writes the rows of a file to the cluster. Rows are assigned to lanes by key.
  * Each lane writes one transaction at a time, and the lanes run concurrently. With the {@link LoadJournal}, each row is
  * written exactly once: an interrupted load resumes when it is run again with the same file.
  *
@@ -27,10 +27,9 @@ public final class Loader {
      *
      * @param rows number of rows in the file
      * @param before number of rows that an earlier run had written
-     * @param duplicates number of rows that repeat an earlier key; the last row of a key wins
      * @param notes remarks about the file for the user
      */
-    public record Report(long rows, long before, long duplicates, List<String> notes, Duration time) {}
+    public record Report(long rows, long before, List<String> notes, Duration time) {}
 
     public Loader(KvClient db, LoadPlan plan) {
         this.db = db;
@@ -52,7 +51,6 @@ public final class Loader {
     public Report run(RowSource rows) throws IOException, InterruptedException {
         long started = System.nanoTime();
         LoadJournal.Start start = journal.begin();
-        SeenKeys seen = new SeenKeys();
         List<LoadLane> lanes = new ArrayList<>();
         for (int i = 0; i < start.lanes(); i++) {
             lanes.add(new LoadLane(i, db, journal, plan, counters));
@@ -60,7 +58,7 @@ public final class Loader {
         long count;
         try {
             lanes.forEach(LoadLane::start);
-            count = deal(rows, lanes, seen);
+            count = deal(rows, lanes);
             for (LoadLane lane : lanes) {
                 lane.finish();
             }
@@ -69,13 +67,11 @@ public final class Loader {
         }
         journal.end();
         List<String> notes = new ArrayList<>(rows.notes());
-        seen.note().ifPresent(notes::add);
         if (!journal.isKept()) {
             notes.add("progress was not recorded, because this user may not read and write " + LoadJournal.OWN_PREFIX
                     + "load/: an interrupted load starts again from the first row");
         }
-        return new Report(
-                count, counters.skipped(), seen.duplicates(), notes, Duration.ofNanos(System.nanoTime() - started));
+        return new Report(count, counters.skipped(), notes, Duration.ofNanos(System.nanoTime() - started));
     }
 
     /**
@@ -94,11 +90,9 @@ public final class Loader {
         journal.forget();
     }
 
-    private static long deal(RowSource rows, List<LoadLane> lanes, SeenKeys seen)
-            throws IOException, InterruptedException {
+    private static long deal(RowSource rows, List<LoadLane> lanes) throws IOException, InterruptedException {
         long count = 0;
         for (Optional<SourceRow> row = rows.next(); row.isPresent(); row = rows.next()) {
-            seen.add(row.get().key());
             lanes.get(laneOf(row.get().key(), lanes.size())).take(row.get());
             count++;
         }

@@ -1,5 +1,7 @@
 package io.ratiskv.cli.bulk;
 
+import io.ratiskv.cli.text.Quoting;
+import io.ratiskv.cli.text.Words;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Committed;
 import io.ratiskv.client.KeyValue;
@@ -13,19 +15,21 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Writes a file of settings in one commit, so that a running application never sees a part of it. The file is held in
  * memory; its readers limit its size.
  */
 public final class Publication {
-    private final List<SourceRow> rows;
+    private final int size;
     private final Map<Bytes, Bytes> values = new LinkedHashMap<>();
     private final Set<String> lists;
     private final List<String> notes;
-    private final SeenKeys seen = new SeenKeys();
 
     /**
      * The result of the commit.
@@ -37,12 +41,19 @@ public final class Publication {
     public record Result(int unchanged, int removed, long revision) {}
 
     private Publication(List<SourceRow> rows, Set<String> lists, List<String> notes) {
-        this.rows = rows;
+        this.size = rows.size();
         this.lists = lists;
-        this.notes = notes;
+        this.notes = new ArrayList<>(notes);
+        List<Bytes> repeated = new ArrayList<>();
         for (SourceRow row : rows) {
-            seen.add(row.key());
-            values.put(row.key(), row.value());
+            if (values.put(row.key(), row.value()) != null) {
+                repeated.add(row.key());
+            }
+        }
+        if (!repeated.isEmpty()) {
+            // As for the application that reads the file.
+            this.notes.add("repeated keys: " + repeated.size() + ", the first is " + Quoting.escape(repeated.getFirst())
+                    + "; the last row of each key wins");
         }
     }
 
@@ -57,14 +68,12 @@ public final class Publication {
 
     /** The number of rows in the file, including repeated keys. */
     public int size() {
-        return rows.size();
+        return size;
     }
 
     /** What the user should know about the file. */
     public List<String> notes() {
-        List<String> all = new ArrayList<>(notes);
-        seen.note().ifPresent(all::add);
-        return all;
+        return notes;
     }
 
     /**
@@ -88,11 +97,13 @@ public final class Publication {
      * Makes the keys under the prefix equal to the file. Only the differences are written and count toward the size of
      * the commit.
      *
+     * @throws LoadException if that would delete a key of a deeper folder; nothing was written
      * @throws TooLargeException if they do not fit into one commit; nothing was written
      */
     public Result replace(Kv db, String prefix) {
         return result(db.transactReporting(tx -> {
             List<KeyValue> stored = tx.range(Range.prefix(prefix)).entries();
+            requireOwnFolders(prefix, absent(stored));
             Set<Bytes> unchanged = new HashSet<>();
             for (KeyValue entry : stored) {
                 Bytes wanted = values.get(entry.key());
@@ -110,40 +121,35 @@ public final class Publication {
         }));
     }
 
-    /** Returns whether smaller commits would avoid this rejection. They would not if a single row exceeds a limit. */
-    public boolean fitsRowByRow(TooLargeException refusal) {
-        return refusal.field().equals("commit.writes")
-                || refusal.field().equals("commit.reads")
-                || (refusal.field().equals("request")
-                        && rows.stream()
-                                .allMatch(row ->
-                                        (long) row.key().length() + row.value().length() < refusal.limit()));
-    }
-
-    /** Returns the rows again, for a {@link Loader}. */
-    public RowSource rows() {
-        var remaining = rows.iterator();
-        return new RowSource() {
-            @Override
-            public Optional<SourceRow> next() {
-                return remaining.hasNext() ? Optional.of(remaining.next()) : Optional.empty();
+    /** Refuses to delete from a deeper folder in which the file has no setting: it may be another application's. */
+    private void requireOwnFolders(String prefix, List<KeyValue> absent) {
+        NavigableSet<String> own = new TreeSet<>();
+        values.keySet().forEach(key -> own.add(key.utf8()));
+        String separator = prefix.substring(prefix.offsetByCodePoints(prefix.length(), -1));
+        for (KeyValue entry : absent) {
+            String key = entry.key().utf8();
+            // Brackets enclose the index of a list or the key of a map, which can contain any character.
+            String name = key.substring(prefix.length()).split("\\[", 2)[0];
+            int last = Math.max(name.lastIndexOf('/'), name.lastIndexOf(separator));
+            String folder = prefix + name.substring(0, last + 1);
+            if (last >= 0
+                    && !Objects.requireNonNullElse(own.ceiling(folder), "").startsWith(folder)) {
+                throw new LoadException("--prune would delete " + Words.quote(key) + " from a deeper folder, which may"
+                        + " belong to another application; nothing was written. Omit --prune, move that folder, or"
+                        + " delete it first: kvctl del " + Words.quote(folder) + " --prefix");
             }
-
-            @Override
-            public List<String> notes() {
-                return notes;
-            }
-
-            @Override
-            public void close() {}
-        };
+        }
     }
 
     /** A key with a lease belongs to a running process, not to an earlier version of the file, and is kept. */
-    private int deleteAbsent(Transaction tx, List<KeyValue> stored) {
-        List<KeyValue> absent = stored.stream()
+    private List<KeyValue> absent(List<KeyValue> stored) {
+        return stored.stream()
                 .filter(entry -> entry.lease() == 0 && !values.containsKey(entry.key()))
                 .toList();
+    }
+
+    private int deleteAbsent(Transaction tx, List<KeyValue> stored) {
+        List<KeyValue> absent = absent(stored);
         absent.forEach(entry -> tx.delete(entry.key()));
         return absent.size();
     }

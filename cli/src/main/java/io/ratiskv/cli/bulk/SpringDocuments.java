@@ -10,7 +10,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -18,15 +17,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Merges the documents of one settings file. If there are several, their conditions are evaluated as in Spring Boot,
- * for the one cloud platform that the file may name. Any other condition is rejected. A single document is taken as it
- * is.
+ * Merges the documents of one settings file. Conditions on profiles are evaluated as in Spring Boot, and any other
+ * condition is rejected. A single document is taken as it is, or rejected if it does not apply.
  */
 final class SpringDocuments {
     // Names in the form of canonical().
     private static final String CONDITIONS = "spring.config.activate.";
     private static final String ON_PROFILE = CONDITIONS + "onprofile";
-    private static final String ON_PLATFORM = CONDITIONS + "oncloudplatform";
     /** The form of {@link #ON_PROFILE} before Spring Boot 2.4. */
     private static final String PROFILES = "spring.profiles";
 
@@ -40,7 +37,6 @@ final class SpringDocuments {
     private final Set<String> given;
     private final List<List<Setting>> documents = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
-    private String platform = "";
 
     /**
      * Creates an empty set of documents.
@@ -65,7 +61,7 @@ final class SpringDocuments {
 
     /** Returns the settings that apply. Call it once, after the last setting was added. */
     List<Setting> settings() throws BadRowException {
-        if (documents.size() == 1) {
+        if (documents.size() == 1 && !hasConditions()) {
             return documents.get(0);
         }
         Set<String> active = hasConditions() ? activeProfiles() : Set.of();
@@ -86,11 +82,15 @@ final class SpringDocuments {
                 leftOut.addAll(expressions);
             }
         }
+        if (applied.isEmpty() && !leftOut.isEmpty()) {
+            throw new BadRowException("all settings are for other profiles (" + String.join(", ", leftOut)
+                    + "): name the profile with --profile, or remove the condition");
+        }
         if (!leftOut.isEmpty()) {
             notes.add("skipped the settings for these profiles: " + String.join(", ", leftOut)
                     + "; --profile selects others");
         }
-        return merged(applied, identity);
+        return documents.size() == 1 ? documents.get(0) : merged(applied, identity);
     }
 
     /** Returns what the user should know about the result of {@link #settings}. */
@@ -104,30 +104,33 @@ final class SpringDocuments {
 
     /** Finds the active profiles. Only documents without a condition can select them. */
     private Set<String> activeProfiles() throws BadRowException {
-        List<List<Setting>> common = new ArrayList<>();
+        Map<String, List<String>> common = new HashMap<>();
         Deque<String> pending = new ArrayDeque<>();
         for (List<Setting> document : documents) {
             if (expressions(document).isEmpty()) {
-                common.add(document);
-                pending.addAll(list(List.of(document), INCLUDE).orElse(List.of()));
+                Map<String, List<String>> lists = profileLists(document);
+                common.putAll(lists);
+                pending.addAll(lists.getOrDefault(INCLUDE, List.of()));
+            }
+        }
+        for (String choice : List.of(ACTIVE, DEFAULT)) {
+            List<String> chosen = common.getOrDefault(choice, List.of());
+            if (given.isEmpty() && !chosen.stream().allMatch("default"::equals)) {
+                throw new BadRowException(choice + " is " + String.join(",", chosen) + ", which may be meant only for a"
+                        + " developer's machine: name the profiles with --profile, or write --profile default");
             }
         }
         pending.addAll(given.isEmpty() ? Set.of("default") : given);
         pending.removeIf(String::isBlank);
-        common.stream()
-                .flatMap(List::stream)
-                .filter(setting -> given.isEmpty() && Set.of(ACTIVE, DEFAULT).contains(canonical(setting)))
-                .forEach(setting -> notes.add(
-                        "warning: " + setting.name() + " selects no documents here; name the profiles with --profile"));
         Set<String> active = new LinkedHashSet<>();
         while (!pending.isEmpty()) {
             String profile = pending.remove().strip();
-            if (hasVariable(profile) && hasConditions()) {
+            if (hasVariable(profile)) {
                 throw new BadRowException("the profile '" + profile + "' has a variable, which kvctl does not expand:"
                         + " write its value, or remove it and name the profile with --profile");
             }
             if (active.add(profile)) {
-                pending.addAll(list(common, GROUP + profile).orElse(List.of()));
+                pending.addAll(common.getOrDefault(GROUP + profile, List.of()));
             }
         }
         if (!active.equals(given) && !active.equals(Set.of("default"))) {
@@ -138,9 +141,9 @@ final class SpringDocuments {
 
     /** Returns the profile expressions of a document, which applies if there is none or if one of them matches. */
     private List<String> expressions(List<Setting> document) throws BadRowException {
-        List<String> expressions =
-                new ArrayList<>(list(List.of(document), ON_PROFILE).orElse(List.of()));
-        expressions.addAll(list(List.of(document), PROFILES).orElse(List.of()));
+        Map<String, List<String>> lists = profileLists(document);
+        List<String> expressions = new ArrayList<>(lists.getOrDefault(ON_PROFILE, List.of()));
+        expressions.addAll(lists.getOrDefault(PROFILES, List.of()));
         for (String expression : expressions) {
             if (hasVariable(expression)) {
                 throw new BadRowException("the profile '" + expression
@@ -157,7 +160,7 @@ final class SpringDocuments {
             boolean isUnknown = name.startsWith(CONDITIONS)
                     && !name.equals(ON_PROFILE)
                     && !setting.value().isEmpty();
-            if (isUnknown && !(name.equals(ON_PLATFORM) && assumesPlatform(setting.value()))) {
+            if (isUnknown) {
                 throw new BadRowException("the condition " + setting.name() + " cannot be evaluated outside the"
                         + " application: replace it with spring.config.activate.on-profile, or remove its document");
             }
@@ -168,39 +171,29 @@ final class SpringDocuments {
         }
     }
 
-    /** Takes the first platform that the file names for the application's, and returns whether it is this one. */
-    private boolean assumesPlatform(String named) {
-        if (platform.isEmpty()) {
-            platform = named;
-            notes.add("warning: loaded the settings for the cloud platform " + named
-                    + ", which applications on any other platform will see too");
-        }
-        return platform.equalsIgnoreCase(named);
-    }
-
-    /** Reads a list, which is a value with commas or has numbered elements, from the last document that has it. */
-    private Optional<List<String>> list(List<List<Setting>> candidates, String name) {
-        Optional<List<String>> found = Optional.empty();
-        for (List<Setting> document : candidates) {
-            // The last of two lines with the same name wins.
-            Map<String, String> byIndex = new LinkedHashMap<>();
-            document.stream()
-                    .filter(setting -> canonical(setting).equals(name))
-                    .forEach(setting ->
-                            byIndex.put(setting.name().substring(setting.root().length()), setting.value()));
-            String joined = byIndex.get("");
-            if (joined != null) {
-                found = Optional.of(
-                        joined.isBlank()
-                                ? List.of()
-                                : Stream.of(joined.split(",", -1))
-                                        .map(String::strip)
-                                        .toList());
-            } else if (!byIndex.isEmpty()) {
-                found = Optional.of(List.copyOf(byIndex.values()));
+    /** Reads the settings that name profiles, by canonical name. Each is a value with commas or has numbered elements. */
+    private Map<String, List<String>> profileLists(List<Setting> document) {
+        Map<String, Map<String, String>> elements = new HashMap<>();
+        for (Setting setting : document) {
+            String name = canonical(setting);
+            if (name.startsWith(PROFILES) || name.equals(ON_PROFILE)) {
+                // The last of two lines with the same name wins.
+                elements.computeIfAbsent(name, _ -> new LinkedHashMap<>())
+                        .put(setting.name().substring(setting.root().length()), setting.value());
             }
         }
-        return found;
+        Map<String, List<String>> lists = new HashMap<>();
+        elements.forEach((name, byIndex) -> {
+            String joined = byIndex.get("");
+            lists.put(name, joined == null ? List.copyOf(byIndex.values()) : split(joined));
+        });
+        return lists;
+    }
+
+    private static List<String> split(String joined) {
+        return joined.isBlank()
+                ? List.of()
+                : Stream.of(joined.split(",", -1)).map(String::strip).toList();
     }
 
     /** Maven replaces {@code @name@}. */

@@ -117,10 +117,12 @@ final class LoaderTest {
     }
 
     @Test
-    void duplicate_keys_are_counted() throws Exception {
+    void a_repeated_key_is_refused_also_after_the_table_of_keys_has_grown() {
         List<SourceRow> rows = rows(5_000);
-        rows.addAll(rows(7));
-        assertThat(load(new MemoryKv(), rows, 2).duplicates()).isEqualTo(7);
+        rows.add(row("row/007", "again", 5_001));
+
+        assertThatThrownBy(() -> Loader.check(new DistinctRows(source(rows))))
+                .hasMessageStartingWith("line 5001: an earlier row also has the key 'row/007'");
     }
 
     @Property(tries = 15)

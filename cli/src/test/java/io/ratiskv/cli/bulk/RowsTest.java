@@ -1,7 +1,9 @@
 package io.ratiskv.cli.bulk;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.ratiskv.cli.text.TextInput;
 import io.ratiskv.client.Bytes;
@@ -195,9 +197,11 @@ final class RowsTest {
             String text = format == SourceFormat.YAML ? yaml : properties;
             assertThat(profiled(format, text)).containsExactly("port=1", "host=a", "local=yes");
             assertThat(profiled(format, text, "docker")).containsExactly("port=1", "port=2");
-            assertThat(profiled(format, "spring.profiles: dev\nport: 3\n"))
+            assertThat(profiled(format, "spring.profiles: dev\nport: 3\n", "dev"))
                     .as("the only document of a file")
                     .containsExactly("spring.profiles=dev", "port=3");
+            assertThatThrownBy(() -> profiled(format, "spring.profiles: dev\nport: 3\n", "prod"))
+                    .hasMessageContaining("all settings are for other profiles (dev)");
         }
     }
 
@@ -236,10 +240,11 @@ final class RowsTest {
     }
 
     @Test
-    void a_condition_that_cannot_be_evaluated_is_refused_unless_its_file_has_one_document() throws IOException {
+    void a_condition_that_cannot_be_evaluated_is_refused() throws IOException {
         String on = "spring.config.activate.on-";
         Map<String, String> problems = Map.of(
                 on + "profiles: dev", "cannot be evaluated",
+                on + "cloud-platform: kubernetes", "cannot be evaluated",
                 on + "profile: ${STAGE}", "has a variable",
                 on + "profile: a & b | c", "is malformed",
                 on + "profile: a & !!b", "is malformed",
@@ -251,11 +256,23 @@ final class RowsTest {
             assertThatThrownBy(() -> profiled(SourceFormat.YAML, "a: 1\n---\n" + problem.getKey()))
                     .isInstanceOf(BadRowException.class)
                     .hasMessageContaining(problem.getValue());
-            assertThat(profiled(SourceFormat.YAML, problem.getKey()))
-                    .isEqualTo(problem.getKey().replace(": ", "=").lines().toList());
+            assertThatThrownBy(() -> profiled(SourceFormat.YAML, problem.getKey()))
+                    .hasMessageContaining(problem.getValue());
         }
-        String platforms = on + "cloud-platform: kubernetes\n---\n" + on + "cloud-platform: heroku";
-        assertThatThrownBy(() -> profiled(SourceFormat.YAML, platforms)).hasMessageContaining("cannot be evaluated");
+    }
+
+    @Test
+    void the_time_to_expand_groups_of_profiles_is_linear() {
+        // Quadratic work would take many minutes.
+        int groups = 20_000;
+        StringBuilder file = new StringBuilder();
+        for (int i = 0; i < groups; i++) {
+            file.append("spring.profiles.group.p%d=p%d\n".formatted(i, i + 1));
+        }
+        file.append("#---\nspring.config.activate.on-profile=p" + groups + "\na=1\n");
+
+        assertThat(assertTimeoutPreemptively(TIMEOUT, () -> profiled(SourceFormat.PROPERTIES, file.toString(), "p0")))
+                .endsWith("a=1");
     }
 
     @Test
@@ -264,7 +281,9 @@ final class RowsTest {
             String setting = "spring.profiles." + choice;
             String file = setting + "\n#---\nspring.config.activate.on-profile=dev\na=1\n";
 
-            assertThat(profiled(SourceFormat.PROPERTIES, file)).containsExactly(setting);
+            assertThatThrownBy(() -> profiled(SourceFormat.PROPERTIES, file))
+                    .hasMessageContaining("name the profiles with --profile");
+            assertThat(profiled(SourceFormat.PROPERTIES, file, "default")).containsExactly(setting);
             assertThat(profiled(SourceFormat.PROPERTIES, file, "dev")).containsExactly(setting, "a=1");
         }
     }

@@ -5,6 +5,7 @@ import static net.jqwik.api.Arbitraries.frequencyOf;
 import static net.jqwik.api.Arbitraries.just;
 import static net.jqwik.api.Combinators.combine;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.StringReader;
@@ -38,7 +39,7 @@ import org.springframework.core.env.MapPropertySource;
 
 /**
  * Gives generated files of several documents to {@code kvctl load} and to Spring Boot's loader. An application must see
- * the same settings in the loaded keys as in the file, and a warning must name the platform that they depend on.
+ * the same settings in the loaded keys as in the file, and a file whose settings depend on the platform is refused.
  */
 @Tag("extended")
 final class SpringComparisonTest {
@@ -96,11 +97,17 @@ final class SpringComparisonTest {
             Files.writeString(file, text);
             Map<String, Object> expected = readBySpring(file, profiles, "kubernetes");
             boolean dependsOnPlatform = !expected.equals(readBySpring(file, profiles, "none"));
-            List<String> notes = new ArrayList<>();
-            Map<String, Object> keys = load(text, format, profiles, notes);
-            assertThat(notes.stream().anyMatch(note -> note.contains("cloud platform kubernetes")))
-                    .as(text)
-                    .isEqualTo(dependsOnPlatform);
+            boolean choosesProfiles = documents.stream()
+                    .flatMap(document -> document.entries().stream())
+                    .anyMatch(entry -> entry.name().matches("spring\\.profiles\\.(active|default)"));
+            Set<String> named = profiles.isEmpty() && choosesProfiles ? Set.of("default") : profiles;
+            if (dependsOnPlatform) {
+                String refused = text;
+                assertThatThrownBy(() -> load(refused, format, named), "%s", text)
+                        .hasMessageContaining("cannot be evaluated");
+                return;
+            }
+            Map<String, Object> keys = load(text, format, named);
             assertThat(settingsOf(environment(keys))).as(text).isEqualTo(expected);
             assertThat(keys.keySet()).as(text).noneMatch(key -> key.startsWith("spring.config."));
             Statistics.collect(
@@ -206,8 +213,7 @@ final class SpringComparisonTest {
                 .as((operands, operator) -> String.join(operator, operands));
     }
 
-    private static Map<String, Object> load(String text, SourceFormat format, Set<String> profiles, List<String> notes)
-            throws IOException {
+    private static Map<String, Object> load(String text, SourceFormat format, Set<String> profiles) throws IOException {
         Map<String, Object> keys = new LinkedHashMap<>();
         try (RowSource rows = format.open(
                 new StringReader(text),
@@ -216,7 +222,6 @@ final class SpringComparisonTest {
             for (Optional<SourceRow> row = rows.next(); row.isPresent(); row = rows.next()) {
                 keys.put(row.get().key().utf8(), row.get().value().utf8());
             }
-            notes.addAll(rows.notes());
         }
         return keys;
     }

@@ -35,9 +35,8 @@ import picocli.CommandLine.Parameters;
             "Imports a file, writing each row as a key and value. A file with an error is rejected"
                     + " before anything is written.",
             "To resume an interrupted load, run the same command again.",
-            "A settings file (yaml, properties, env, map) is written in one commit. If it is too"
-                    + " large for that, it is written in several commits with a warning, or rejected with"
-                    + " --prune."
+            "A settings file (yaml, properties, env, map) is written in one commit, or rejected if it is too large for"
+                    + " that. In CSV and JSON, two rows with the same key are an error."
         },
         footer = {
             "  kvctl load countries.csv --key-prefix country/ --key-field Code",
@@ -93,7 +92,8 @@ public final class LoadCommand extends SessionCommand {
     @Option(
             names = "--prune",
             description = "For settings: in the same commit, delete the keys under --key-prefix that are not in the"
-                    + " file. Keys with a lease are kept.")
+                    + " file. Keys with a lease are kept. Fails if such a key is in a deeper folder in which the file"
+                    + " has no setting.")
     private boolean prune;
 
     /**
@@ -125,7 +125,7 @@ public final class LoadCommand extends SessionCommand {
             String name = source.isFile() ? file : "standard input";
             try {
                 if (reading.format().isSettings()) {
-                    publish(db, loader, source, reading, plan);
+                    publish(db, source, reading, plan);
                 } else {
                     show(load(loader, source, reading), plan, Optional.empty());
                 }
@@ -150,8 +150,8 @@ public final class LoadCommand extends SessionCommand {
         }
     }
 
-    private void publish(KvClient db, Loader loader, SourceFile source, SourceOptions.Reading reading, LoadPlan plan)
-            throws IOException, InterruptedException {
+    private void publish(KvClient db, SourceFile source, SourceOptions.Reading reading, LoadPlan plan)
+            throws IOException {
         long started = System.nanoTime();
         Publication publication;
         try (RowSource rows = reading.open(source)) {
@@ -166,21 +166,14 @@ public final class LoadCommand extends SessionCommand {
         try {
             result = prune ? publication.replace(db, reading.mapping().prefix()) : publication.merge(db);
         } catch (TooLargeException tooLarge) {
-            if (prune || !publication.fitsRowByRow(tooLarge)) {
-                session.console().note("kvctl: the settings do not fit into one commit; nothing was written");
-                throw tooLarge;
-            }
             session.console()
-                    .note("warning: the settings do not fit into one commit (" + tooLarge.getMessage()
-                            + ") and are written in several. Running applications see the intermediate states, and"
-                            + " removed list elements are not deleted; run the command again with --prune to delete"
-                            + " them");
-            show(loader.run(publication.rows()), plan, Optional.empty());
-            return;
+                    .note("kvctl: the settings do not fit into one commit; nothing was written. Divide the file, and"
+                            + " load the parts without --prune while no application is running");
+            throw tooLarge;
         }
         Duration time = Duration.ofNanos(System.nanoTime() - started);
         show(
-                new Loader.Report(publication.size(), result.unchanged(), 0, publication.notes(), time),
+                new Loader.Report(publication.size(), result.unchanged(), publication.notes(), time),
                 plan,
                 Optional.of(result));
     }
@@ -215,12 +208,12 @@ public final class LoadCommand extends SessionCommand {
             progress.start();
             if (source.isFile()) {
                 // Validate the whole file first, so that an error near its end does not leave it partly loaded.
-                try (RowSource rows = reading.open(source)) {
+                try (RowSource rows = reading.openChecking(source)) {
                     Loader.check(rows);
                 }
             }
             progress.checked();
-            try (RowSource rows = reading.open(source)) {
+            try (RowSource rows = source.isFile() ? reading.open(source) : reading.openChecking(source)) {
                 isPartlyWritten = !source.isFile();
                 return loader.run(rows);
             }

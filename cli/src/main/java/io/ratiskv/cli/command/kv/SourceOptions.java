@@ -1,5 +1,6 @@
 package io.ratiskv.cli.command.kv;
 
+import io.ratiskv.cli.bulk.DistinctRows;
 import io.ratiskv.cli.bulk.KeyMapping;
 import io.ratiskv.cli.bulk.RowSource;
 import io.ratiskv.cli.bulk.SourceFile;
@@ -90,6 +91,11 @@ final class SourceOptions {
         /** Opens the rows. Closing them closes the file. */
         RowSource open(SourceFile file) throws IOException {
             return format.open(file.reader(encoding.charset()), details, mapping);
+        }
+
+        /** Like {@link #open}, but refuses a repeated key. The keys of a dump or an export are distinct already. */
+        RowSource openChecking(SourceFile file) throws IOException {
+            return format.hasFields() ? new DistinctRows(open(file)) : open(file);
         }
     }
 
