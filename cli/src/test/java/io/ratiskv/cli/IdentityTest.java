@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests which credentials kvctl uses for a cluster. */
+/** Tests which cluster kvctl chooses, and which credentials it uses for it. */
 final class IdentityTest {
     @TempDir
     Path directory;
@@ -107,6 +107,72 @@ final class IdentityTest {
         assertThat(access(named, "--certificates", "of-admin").tokenFile()).isEmpty();
         assertThat(certificates(named, "--certificates", "of-admin", "--token-file", "given"))
                 .contains(directory.resolve("of-admin/ca.crt"));
+    }
+
+    @Test
+    void the_cluster_in_kvctl_dir_is_used_without_the_endpoints_and_credentials_of_the_config_file()
+            throws IOException {
+        List<String> trial =
+                new ClusterDirectory(directory.resolve("trial")).create(1, 7101).endpoints();
+        Map<String, String> named = Map.of("KVCTL_DIR", "trial");
+        for (String credentials : List.of("user=ann", "token-file=token")) {
+            Path file = configure("endpoints=kv-1:7100\ncluster.id=shop\ncertificates=ca.crt\n" + credentials);
+
+            assertThat(access(named))
+                    .extracting(
+                            Access::endpoints,
+                            Access::clusterId,
+                            Access::certificates,
+                            Access::login,
+                            Access::tokenFile)
+                    .containsExactly(trial, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+            assertThat(access(named, "--config", file.toString()).endpoints()).containsExactly("kv-1:7100");
+        }
+        assertThat(refusal(Map.of("KVCTL_DIR", "wiped"))).contains("there is none in");
+    }
+
+    @Test
+    void a_local_cluster_beside_the_endpoints_of_another_is_refused_until_one_is_chosen() throws IOException {
+        List<String> local = new ClusterDirectory(directory.resolve(".ratis-kv"))
+                .create(1, 7101)
+                .endpoints();
+        Path file = configure("endpoints=kv-1:7100");
+
+        assertThat(refusal(Map.of())).contains("names kv-1:7100", "set KVCTL_DIR");
+        assertThat(refusal(Map.of("KVCTL_DIR", ".ratis-kv", "KVCTL_ENDPOINTS", "kv-2:7100")))
+                .contains("unset KVCTL_ENDPOINTS or KVCTL_DIR");
+        assertThat(access(Map.of("KVCTL_DIR", ".ratis-kv")).endpoints()).isEqualTo(local);
+        assertThat(access(Map.of("KVCTL_CONFIG", file.toString())).endpoints()).containsExactly("kv-1:7100");
+        assertThat(access(Map.of("KVCTL_ENDPOINTS", "kv-2:7100")).endpoints()).containsExactly("kv-2:7100");
+        configure("endpoints=localhost:7101");
+        assertThat(access(Map.of()).endpoints()).containsExactly("localhost:7101");
+    }
+
+    @Test
+    void a_line_of_a_batch_uses_either_its_own_endpoints_or_those_of_the_batch() {
+        TestConsole.run(
+                        directory,
+                        Map.of("HOME", directory.toString(), "KVCTL_ENDPOINTS", "kv-1:7100"),
+                        "put flag -- --endpoints\nput a 1 --endpoints=kv-3:7100\n",
+                        access -> remembered(access, new MemoryKv()),
+                        "batch",
+                        "--endpoints=kv-2:7100")
+                .expect(0);
+
+        assertThat(made).extracting(Access::endpoints).containsExactly(List.of("kv-2:7100"), List.of("kv-3:7100"));
+    }
+
+    private Path configure(String text) throws IOException {
+        Path folder = Files.createDirectories(directory.resolve(".config/ratis-kv"));
+        return Files.writeString(folder.resolve("kvctl.properties"), text);
+    }
+
+    private String refusal(Map<String, String> environment) {
+        Map<String, String> all = new HashMap<>(environment);
+        all.put("HOME", directory.toString());
+        return TestConsole.run(directory, all, "", _ -> new MemoryKv(), "put", "a", "1")
+                .expect(2)
+                .err();
     }
 
     private Optional<Path> certificates(Map<String, String> environment, String... options) {

@@ -20,6 +20,7 @@ import java.util.Set;
 
 /**
  * Resolves the global options from flags, the environment, the config file and defaults, in that order of precedence.
+ * If two sources of which neither clearly takes precedence name different clusters, it refuses to choose.
  */
 final class Configuration {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -60,7 +61,7 @@ final class Configuration {
     /**
      * Returns the client addresses of the members.
      *
-     * @throws UsageException if none are configured
+     * @throws UsageException if none are configured, or those of two clusters
      */
     List<String> endpoints() {
         return namedEndpoints()
@@ -71,13 +72,59 @@ final class Configuration {
                         + " environment variable KVCTL_ENDPOINTS"));
     }
 
+    /** Returns the endpoints of the option, the environment or the config file, or empty for the local cluster. */
     private Optional<List<String>> namedEndpoints() {
-        return Optional.ofNullable(options.endpoints)
-                .map(given -> checked(given, "--endpoints"))
-                .or(() -> variable(console, "KVCTL_ENDPOINTS")
-                        .map(named -> checked(Arrays.asList(named.split(",")), "KVCTL_ENDPOINTS")))
-                .or(() -> Optional.ofNullable(file.getProperty("endpoints"))
-                        .map(filed -> checked(Arrays.asList(filed.split(",")), "endpoints in the config file")));
+        if (options.endpoints != null) {
+            return Optional.of(checked(options.endpoints, "--endpoints"));
+        }
+        boolean namesDirectory = variable(console, "KVCTL_DIR").isPresent();
+        Optional<List<String>> named = variable(console, "KVCTL_ENDPOINTS")
+                .map(value -> checked(Arrays.asList(value.split(",")), "KVCTL_ENDPOINTS"));
+        if (named.isPresent()) {
+            if (namesDirectory) {
+                requireOneCluster(named.get(), "KVCTL_ENDPOINTS", "unset KVCTL_ENDPOINTS or KVCTL_DIR");
+            }
+            return named;
+        }
+        if (namesDirectory && options.config == null) {
+            return Optional.empty();
+        }
+        Optional<List<String>> filed = filedEndpoints();
+        if (options.config == null && variable(console, "KVCTL_CONFIG").isEmpty()) {
+            filed.ifPresent(endpoints -> requireOneCluster(
+                    endpoints, path.toString(), "set KVCTL_DIR to that directory, or KVCTL_CONFIG to that file"));
+        }
+        return filed;
+    }
+
+    private Optional<List<String>> filedEndpoints() {
+        return Optional.ofNullable(file.getProperty("endpoints"))
+                .map(filed -> checked(Arrays.asList(filed.split(",")), "endpoints in the config file"));
+    }
+
+    private void requireOneCluster(List<String> endpoints, String source, String remedy) {
+        if (localCluster().isPresent() && !isLocal(endpoints)) {
+            throw new UsageException("there is a cluster in "
+                    + clusterDirectory().path() + ", but " + source
+                    + " names " + String.join(",", endpoints) + ", so nothing was done; to choose one, " + remedy
+                    + ", or use --endpoints");
+        }
+    }
+
+    private boolean isLocal(List<String> endpoints) {
+        List<String> numeric = endpoints.stream()
+                .map(endpoint -> endpoint.replaceFirst("^localhost:", "127.0.0.1:"))
+                .toList();
+        return localCluster()
+                .filter(layout -> layout.endpoints().containsAll(numeric))
+                .isPresent();
+    }
+
+    /** Returns an entry of the config file, unless these members are the local cluster and the file is for another. */
+    private Optional<String> filed(String key, List<String> endpoints) {
+        return Optional.ofNullable(file.getProperty(key))
+                .filter(_ -> !isLocal(endpoints)
+                        || filedEndpoints().map(this::isLocal).orElse(true));
     }
 
     /** Returns the local cluster if the endpoints come from it. */
@@ -85,11 +132,11 @@ final class Configuration {
         return namedEndpoints().isPresent() ? Optional.empty() : localCluster();
     }
 
-    /** Returns the expected cluster name. */
-    Optional<String> clusterId() {
+    /** Returns the expected name of the cluster of these members. */
+    Optional<String> clusterId(List<String> endpoints) {
         return Optional.ofNullable(options.clusterId)
                 .or(() -> variable(console, "KVCTL_CLUSTER_ID"))
-                .or(() -> Optional.ofNullable(file.getProperty("cluster.id")));
+                .or(() -> filed("cluster.id", endpoints));
     }
 
     /**
@@ -98,7 +145,7 @@ final class Configuration {
      */
     Optional<Path> certificates(List<String> endpoints) {
         return certificatesOutsideOfFile(endpoints)
-                .or(() -> Optional.ofNullable(file.getProperty("certificates")).map(path::resolveSibling));
+                .or(() -> filed("certificates", endpoints).map(path::resolveSibling));
     }
 
     private Optional<Path> certificatesOutsideOfFile(List<String> endpoints) {
@@ -124,7 +171,7 @@ final class Configuration {
             return Optional.empty();
         }
         return variable(console, "KVCTL_USER")
-                .or(() -> certified ? Optional.empty() : Optional.ofNullable(file.getProperty("user")))
+                .or(() -> certified ? Optional.empty() : filed("user", endpoints))
                 .map(this::login);
     }
 
@@ -141,8 +188,7 @@ final class Configuration {
         if (named.isPresent() || hasUser || certified) {
             return withoutUser(named, hasUser, "KVCTL_TOKEN_FILE and KVCTL_USER");
         }
-        Optional<Path> filed =
-                Optional.ofNullable(file.getProperty("token-file")).map(path::resolveSibling);
+        Optional<Path> filed = filed("token-file", endpoints).map(path::resolveSibling);
         return withoutUser(filed, file.containsKey("user"), "token-file and user in the config file");
     }
 

@@ -17,8 +17,9 @@ public final class GlobalOptions {
             scope = ScopeType.INHERIT,
             split = ",",
             paramLabel = "HOST:PORT",
-            description = "Client addresses of some or all members. Default: $KVCTL_ENDPOINTS, then 'endpoints' in"
-                    + " the config file, then the cluster that 'kvctl up' created in the working directory.")
+            description = "Client addresses of some or all members. Default: $KVCTL_ENDPOINTS or the cluster in"
+                    + " $KVCTL_DIR, then 'endpoints' in the config file or the cluster that 'kvctl up' created in the"
+                    + " working directory.")
     @Nullable
     List<String> endpoints;
 

@@ -59,7 +59,8 @@ public final class Session {
 
     /** Connects to a local cluster, regardless of the configured endpoints. */
     public KvClient connect(ClusterProcesses cluster, Duration timeout) {
-        return clients.connect(access(cluster, timeout, configuration().clusterId()));
+        return clients.connect(access(
+                cluster, timeout, configuration().clusterId(cluster.layout().endpoints())));
     }
 
     /** Like {@link #connectBusy(int)}, for a second, local cluster. */
@@ -104,7 +105,7 @@ public final class Session {
             String who = login.map(named -> "user " + named.user()).orElse("a user with a token");
             certificates = Optional.of(authorities(who, certificates));
         }
-        return new Access(endpoints, timeout, configuration.clusterId(), certificates, login, token);
+        return new Access(endpoints, timeout, configuration.clusterId(endpoints), certificates, login, token);
     }
 
     /** Returns only the CA file, because a client certificate would take precedence over a password or token. */

@@ -10,6 +10,7 @@ import java.util.SplittableRandom;
  * Values are random bytes from a pool, and are as incompressible as already compressed data. Immutable.
  */
 public final class Data {
+    /** A prefix for keys of 8 bytes, in a store that has no other data. */
     public static final String PREFIX = "b/";
 
     private static final int BASE = 36;

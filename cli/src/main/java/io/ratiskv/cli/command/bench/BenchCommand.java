@@ -245,15 +245,16 @@ public final class BenchCommand extends SessionCommand {
 
     /** Returns the process IDs given by --pids, or those of the local cluster if it is the one being measured. */
     private List<Long> pids() {
-        if (!pids.isEmpty()) {
-            return pids;
-        }
         List<String> endpoints = session.endpoints();
         Optional<ClusterProcesses> local = where.directory(session)
                 .read()
                 .filter(layout -> layout.endpoints().containsAll(endpoints))
                 .map(layout -> new ClusterProcesses(where.directory(session), layout));
-        return local.map(BenchCommand::pids).orElse(List.of());
+        if (local.isEmpty() && where.isGiven()) {
+            throw new UsageException("the cluster in --dir is not the selected one, " + String.join(",", endpoints)
+                    + ", so nothing was measured; select it with KVCTL_DIR instead");
+        }
+        return pids.isEmpty() ? local.map(BenchCommand::pids).orElse(List.of()) : pids;
     }
 
     private static List<Long> pids(ClusterProcesses cluster) {

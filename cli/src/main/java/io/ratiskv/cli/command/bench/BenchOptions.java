@@ -1,11 +1,14 @@
 package io.ratiskv.cli.command.bench;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ratiskv.cli.bench.load.Data;
 import io.ratiskv.cli.bench.load.Settings;
 import io.ratiskv.cli.command.common.SizeConverter;
 import io.ratiskv.cli.session.UsageException;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -38,6 +41,8 @@ final class BenchOptions {
 
     /** Options for the data set. */
     static final class OfData {
+        private static final int KEY_DIGITS = 6;
+
         @Option(names = "--keys", paramLabel = "N", description = "Number of keys. Default: 100000.")
         private int keys = 100_000;
 
@@ -45,8 +50,8 @@ final class BenchOptions {
                 names = "--key-size",
                 paramLabel = "SIZE",
                 converter = SizeConverter.ToInt.class,
-                description = "Length of a key, prefix included. Default: ${DEFAULT-VALUE}.")
-        private int keySize = 8;
+                description = "Length of a key, prefix included. Default: 6 bytes more than the prefix.")
+        private @Nullable Integer keySize;
 
         @Option(
                 names = "--value-size",
@@ -58,11 +63,13 @@ final class BenchOptions {
         @Option(
                 names = "--prefix",
                 paramLabel = "TEXT",
-                description = "Prefix of all keys; no other data should use it. Default: '${DEFAULT-VALUE}'.")
-        private String prefix = Data.PREFIX;
+                description =
+                        "Prefix of all keys. Existing keys under it can be overwritten. Default: '${DEFAULT-VALUE}'.")
+        private String prefix = "_kvctl/b/";
 
         Data data(long seed) {
-            return new Data(prefix, keys, keySize, valueSize, seed);
+            int size = keySize != null ? keySize : prefix.getBytes(UTF_8).length + KEY_DIGITS;
+            return new Data(prefix, keys, size, valueSize, seed);
         }
     }
 

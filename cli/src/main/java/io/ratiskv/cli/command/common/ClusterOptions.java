@@ -27,6 +27,10 @@ public final class ClusterOptions {
         }
     }
 
+    public boolean isGiven() {
+        return directory != null;
+    }
+
     public ClusterDirectory directory(Session session) {
         return session.clusterDirectory(directory);
     }
