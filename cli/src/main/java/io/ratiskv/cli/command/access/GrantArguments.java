@@ -54,15 +54,9 @@ final class GrantArguments {
         return name;
     }
 
-    /** Returns the grants to add to a role. */
-    List<Grant> toGrant() {
+    /** Returns the grants to add or revoke; see {@link RangeOption#check}. */
+    List<Grant> grantsToChange() {
         rangeOption.check(start, end, flags);
-        return grants();
-    }
-
-    /** Returns the grants to remove from a role. */
-    List<Grant> toRevoke() {
-        rangeOption.checkRemoval(start, end, flags);
         return grants();
     }
 

@@ -63,7 +63,7 @@ public final class RoleCommand extends CommandGroup {
 
         @Override
         public Integer call() {
-            List<Grant> grants = what.toGrant();
+            List<Grant> grants = what.grantsToChange();
             try (KvClient db = session.connect()) {
                 db.accessControl().grant(what.name(), grants);
                 return did(session, "granted to", what.name());
@@ -82,7 +82,7 @@ public final class RoleCommand extends CommandGroup {
 
         @Override
         public Integer call() {
-            List<Grant> grants = what.toRevoke();
+            List<Grant> grants = what.grantsToChange();
             try (KvClient db = session.connect()) {
                 BindingNotes.printedBy(session, db).revoke(what.name(), grants);
                 return did(session, "revoked from", what.name());

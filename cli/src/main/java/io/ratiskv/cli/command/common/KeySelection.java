@@ -26,10 +26,4 @@ public final class KeySelection {
         option.check(start, end, flags);
         return range(encoding, true);
     }
-
-    /** Returns the key or range of a stored protection; see {@link RangeOption#checkRemoval}. */
-    public KeyRange storedRange(EncodingOptions encoding, RangeOption option) {
-        option.checkRemoval(start, end, flags);
-        return range(encoding, true);
-    }
 }

@@ -17,15 +17,6 @@ public final class RangeOption {
 
     /** Refuses the arguments unless they state what they select. */
     public void check(@Nullable String start, @Nullable String end, KeyFlags flags) {
-        checkRemoval(start, end, flags);
-        if (end != null && "".equals(start)) {
-            throw new UsageException("START is empty, which would select everything below END, so nothing was changed;"
-                    + " if that is intended, write START as '\\x00' and add --escaped");
-        }
-    }
-
-    /** Like {@link #check}, but accepts an empty START with an END, which a stored grant or protection can have. */
-    public void checkRemoval(@Nullable String start, @Nullable String end, KeyFlags flags) {
         if (isConfirmed && end == null) {
             throw new UsageException("--range needs START and END");
         }
@@ -33,9 +24,10 @@ public final class RangeOption {
             throw new UsageException("two arguments are a range, not two names, so nothing was changed; add --range to"
                     + " select everything from START (inclusive) to END (exclusive), or run the command for each name");
         }
-        if (flags.isOpen() && "".equals(start)) {
-            throw new UsageException("START is empty, which would select everything, so nothing was changed; use --all"
-                    + " if that is intended");
+        if ((flags.isOpen() || end != null) && "".equals(start)) {
+            throw new UsageException(
+                    "START is empty, which would select from the first key on, so nothing was changed; use --all"
+                            + " to select everything");
         }
     }
 }

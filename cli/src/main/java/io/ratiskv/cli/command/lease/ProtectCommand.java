@@ -33,17 +33,17 @@ public final class ProtectCommand extends CommandGroup {
     /** Base class of the commands that add or remove a protection. */
     private abstract static class Change extends SessionCommand {
         @Mixin
-        KeySelection keys = new KeySelection();
+        private KeySelection keys = new KeySelection();
 
         @Mixin
-        RangeOption range = new RangeOption();
+        private RangeOption range = new RangeOption();
 
         @Mixin
-        EncodingOptions encoding = new EncodingOptions();
+        private EncodingOptions encoding = new EncodingOptions();
 
         /** Makes the change, prints the result, and returns whether anything changed. */
-        final boolean make(
-                BiPredicate<Admin, KeyRange> change, KeyRange selected, String changedText, String sameText) {
+        final boolean make(BiPredicate<Admin, KeyRange> change, String changedText, String sameText) {
+            KeyRange selected = keys.rangeToChange(encoding, range);
             try (KvClient db = session.connect()) {
                 boolean changed = change.test(db.admin(), selected);
                 session.output(Format.SIMPLE).one(new Row().flag("changed", changed), changed ? changedText : sameText);
@@ -59,7 +59,7 @@ public final class ProtectCommand extends CommandGroup {
     static final class Add extends Change {
         @Override
         public Integer call() {
-            make(Admin::protect, keys.rangeToChange(encoding, range), "protected", "was already protected");
+            make(Admin::protect, "protected", "was already protected");
             return ExitCode.OK;
         }
     }
@@ -72,9 +72,7 @@ public final class ProtectCommand extends CommandGroup {
     static final class Remove extends Change {
         @Override
         public Integer call() {
-            return make(Admin::unprotect, keys.storedRange(encoding, range), "no longer protected", "was not protected")
-                    ? ExitCode.OK
-                    : ExitCode.NO;
+            return make(Admin::unprotect, "no longer protected", "was not protected") ? ExitCode.OK : ExitCode.NO;
         }
     }
 
