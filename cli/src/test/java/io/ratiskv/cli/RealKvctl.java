@@ -39,6 +39,7 @@ public final class RealKvctl {
     private final String membersJava;
     private final Map<String, String> embedded = new HashMap<>();
     private Map<String, String> locale = Map.of();
+    private boolean namesCluster = true;
 
     /** The output and exit code of a run. */
     public record Run(int exitCode, String out, String err) {
@@ -53,6 +54,12 @@ public final class RealKvctl {
         // kvctl splits options at spaces.
         List<String> archive = ROOT.toString().contains(" ") ? List.of() : ClassArchive.flags(membersClassPath);
         this.membersJava = FRUGAL + " " + String.join(" ", archive);
+    }
+
+    /** Leaves the choice of the cluster to the config file. */
+    RealKvctl withoutClusterDirectory() {
+        namesCluster = false;
+        return this;
     }
 
     /** As under cron, systemd and ssh. */
@@ -141,9 +148,12 @@ public final class RealKvctl {
 
     private Map<String, String> environment() {
         return Map.of(
-                "KVCTL_DIR", cluster().toString(),
-                "KVCTL_TIMEOUT", TIMEOUT_TEXT,
-                "XDG_CONFIG_HOME", directory.toString());
+                "KVCTL_DIR",
+                namesCluster ? cluster().toString() : "",
+                "KVCTL_TIMEOUT",
+                TIMEOUT_TEXT,
+                "XDG_CONFIG_HOME",
+                directory.toString());
     }
 
     /** Starts a command and does not wait for it. */

@@ -154,7 +154,7 @@ final class RunbookSite implements AutoCloseable {
 
     RunbookSite(Path directory) throws IOException {
         this.directory = directory;
-        this.kvctl = new RealKvctl(directory);
+        this.kvctl = new RealKvctl(directory).withoutClusterDirectory();
     }
 
     /** A free base port for a local cluster. */
