@@ -2,6 +2,7 @@ package io.ratiskv.cli.command.access;
 
 import io.ratiskv.cli.command.common.EncodingOptions;
 import io.ratiskv.cli.command.common.KeyFlags;
+import io.ratiskv.cli.command.common.RangeOption;
 import io.ratiskv.cli.session.UsageException;
 import io.ratiskv.client.Grant;
 import io.ratiskv.client.KeyRange;
@@ -43,11 +44,20 @@ final class GrantArguments {
     private KeyFlags flags = new KeyFlags();
 
     @Mixin
+    private RangeOption rangeOption = new RangeOption();
+
+    @Mixin
     private EncodingOptions encoding = new EncodingOptions();
 
     /** Returns the name of the role or user. */
     String name() {
         return name;
+    }
+
+    /** Returns the grants to add or revoke; see {@link RangeOption#check}. */
+    List<Grant> grantsToChange() {
+        rangeOption.check(start, end, flags);
+        return grants();
     }
 
     /** Returns one grant, or two for {@code read-write}. */

@@ -4,6 +4,7 @@ import io.ratiskv.cli.command.common.CommandGroup;
 import io.ratiskv.cli.command.common.ConnectedCommand;
 import io.ratiskv.cli.command.common.EncodingOptions;
 import io.ratiskv.cli.command.common.KeySelection;
+import io.ratiskv.cli.command.common.RangeOption;
 import io.ratiskv.cli.command.common.SessionCommand;
 import io.ratiskv.cli.output.Format;
 import io.ratiskv.cli.output.Row;
@@ -35,12 +36,16 @@ public final class ProtectCommand extends CommandGroup {
         private KeySelection keys = new KeySelection();
 
         @Mixin
+        private RangeOption range = new RangeOption();
+
+        @Mixin
         private EncodingOptions encoding = new EncodingOptions();
 
         /** Makes the change, prints the result, and returns whether anything changed. */
         final boolean make(BiPredicate<Admin, KeyRange> change, String changedText, String sameText) {
+            KeyRange selected = keys.rangeToChange(encoding, range);
             try (KvClient db = session.connect()) {
-                boolean changed = change.test(db.admin(), keys.range(encoding, true));
+                boolean changed = change.test(db.admin(), selected);
                 session.output(Format.SIMPLE).one(new Row().flag("changed", changed), changed ? changedText : sameText);
                 return changed;
             }
