@@ -6,10 +6,14 @@ import io.ratiskv.protocol.Protocol;
 import io.ratiskv.protocol.Welcome;
 import io.ratiskv.server.consensus.MemberId;
 import io.ratiskv.server.consensus.Refusal;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Handles the hello and welcome messages with which every connection starts. */
 final class Greeting {
+    /** Releases before 0.5 state no version. Only the names that they give their clients identify them. */
+    private static final Set<String> OWN_CLIENTS = Set.of("kv-client", "kvctl", "gateway");
+
     private Greeting() {}
 
     /** Returns why this client is rejected, or null if it is accepted. */
@@ -30,6 +34,13 @@ final class Greeting {
                                             : "the members"))
                     .field("hello.version_max")
                     .limit(Protocol.VERSION_MAX, Integer.toUnsignedLong(max));
+        }
+        if (!hello.getFollowsTopology() && OWN_CLIENTS.contains(hello.getClientName())) {
+            return Refusal.of(
+                            ErrorCode.UNSUPPORTED_VERSION,
+                            "this " + hello.getClientName() + " is of release 0.4 or earlier, which does not notice a"
+                                    + " restore, and can release locks that are in use: upgrade the client")
+                    .field("hello.follows_topology");
         }
         String cluster = hello.getClusterId();
         if (!cluster.isEmpty() && !cluster.equals(clusterId)) {

@@ -57,6 +57,20 @@ class GreetingTest extends FrontEndStories {
     }
 
     @Test
+    void a_client_of_release_0_4_is_told_to_upgrade() throws IOException {
+        try (RawClient old = new RawClient(member.frontEnd.address());
+                RawClient later = new RawClient(member.frontEnd.address())) {
+            Request.Builder request = Request.newBuilder().setRequestId(1);
+            old.send(request.setHello(RawClient.hello().setClientName("kv-client")));
+            Response response = later.ask(request.setHello(
+                    RawClient.hello().setClientName("kv-client").setFollowsTopology(true)));
+
+            assertThat(old.refused().getMessage()).contains("release 0.4", "upgrade the client");
+            assertThat(response.hasWelcome()).isTrue();
+        }
+    }
+
+    @Test
     void a_client_that_also_supports_later_versions_gets_the_version_of_the_server() throws IOException {
         try (RawClient client = new RawClient(member.frontEnd.address())) {
             Response response = client.ask(Request.newBuilder()
