@@ -71,7 +71,6 @@ record PreGroupServices(
         if (security != null) {
             monitoring.sources().tls.set(security.tls());
             monitoring.metrics().security.countRefusedHandshakes(security.tls());
-            DataDirectory.keepFromOthers(config.member().dataDirectory());
         }
         DataDirectory directory = DataDirectory.open(
                 config.member().dataDirectory(),

@@ -6,11 +6,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes trees of files, without following links. */
+/** Creates private trees of files, and deletes trees without following links. */
 public final class FileTrees {
     private FileTrees() {}
+
+    /** Returns the attributes with which only its owner can access a new directory, where the file system has owners. */
+    public static FileAttribute<?>[] ownerOnly(Path directory) {
+        return directory.getFileSystem().supportedFileAttributeViews().contains("posix")
+                ? new FileAttribute<?>[] {
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))
+                }
+                : new FileAttribute<?>[0];
+    }
 
     /** Deletes a directory and all below it; does nothing if it is not there. */
     public static void delete(Path root) throws IOException {

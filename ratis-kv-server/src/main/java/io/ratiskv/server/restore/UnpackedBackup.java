@@ -5,6 +5,7 @@ import io.ratiskv.protocol.BackupManifest;
 import io.ratiskv.protocol.BackupPiece;
 import io.ratiskv.protocol.backup.BackupFileException;
 import io.ratiskv.protocol.backup.BackupFileReader;
+import io.ratiskv.protocol.platform.FileTrees;
 import io.ratiskv.server.apply.RestoredStateInit;
 import io.ratiskv.server.apply.StateCopy;
 import io.ratiskv.server.apply.StateLimits;
@@ -50,7 +51,7 @@ final class UnpackedBackup implements AutoCloseable {
      * @param directory must not exist, its parent must; deleted when this is closed, or if this fails
      */
     static UnpackedBackup of(Path file, Path directory, RestoreProgress steps) throws IOException, RestoreRefused {
-        Files.createDirectory(directory);
+        Files.createDirectory(directory, FileTrees.ownerOnly(directory));
         try (BackupFileReader reader = BackupFileReader.open(file)) {
             BackupManifest manifest = known(file, reader.manifest());
             unpack(reader, manifest, directory, Files.size(file), steps);

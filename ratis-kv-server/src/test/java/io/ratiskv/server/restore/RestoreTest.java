@@ -78,9 +78,10 @@ class RestoreTest {
     /** As the backup's file is. */
     @Test
     @DisabledOnOs(OS.WINDOWS)
-    void a_new_directory_is_private_to_its_owner_and_an_existing_directory_keeps_its_permissions() throws Exception {
+    void a_new_directory_is_private_to_its_owner_and_an_existing_directory_loses_the_access_of_others()
+            throws Exception {
         Path given = Files.createDirectory(directory.resolve("given"));
-        Files.setPosixFilePermissions(given, PosixFilePermissions.fromString("rwxr-x---"));
+        Files.setPosixFilePermissions(given, PosixFilePermissions.fromString("rwxr-xr-x"));
 
         restore("new").fromFile(backup, disks("made", "given"));
 
@@ -88,6 +89,15 @@ class RestoreTest {
                 .isEqualTo("rwx------");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(given)))
                 .isEqualTo("rwxr-x---");
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void a_backup_is_unpacked_into_a_private_directory() throws Exception {
+        try (UnpackedBackup unpacked = UnpackedBackup.of(backup, directory.resolve("work"), (what, done, all) -> {})) {
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(unpacked.directory())))
+                    .isEqualTo("rwx------");
+        }
     }
 
     @Test

@@ -22,7 +22,7 @@ record DirectoryAccess(boolean isUnix, int groupBits, int owner) {
     private static final int SETGID = 02000;
     private static final int GROUP = 0070;
     private static final int GROUP_READ = 0040;
-    private static final int GROUP_AND_OTHERS = 0077;
+    private static final int OTHERS = 0007;
     private static final int OWNER_OF_DIRECTORY = 0700;
     private static final int OWNER_OF_FILE = 0600;
 
@@ -57,8 +57,10 @@ record DirectoryAccess(boolean isUnix, int groupBits, int owner) {
 
     /** Makes a folder private that release 0.3 created with the umask, which protects the files in it too. */
     void restrict(Path folder) throws IOException {
-        if (isUnix && groupBits == 0 && Files.isDirectory(folder) && (number(folder, MODE) & GROUP_AND_OTHERS) != 0) {
-            Files.setAttribute(folder, MODE, OWNER_OF_DIRECTORY);
+        int excluded = groupBits == 0 ? GROUP | OTHERS : OTHERS;
+        if (isUnix && Files.isDirectory(folder) && (number(folder, MODE) & excluded) != 0) {
+            Files.setAttribute(
+                    folder, MODE, groupBits == 0 ? OWNER_OF_DIRECTORY : SETGID | OWNER_OF_DIRECTORY | groupBits);
         }
     }
 

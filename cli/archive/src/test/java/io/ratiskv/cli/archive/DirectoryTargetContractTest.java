@@ -49,10 +49,12 @@ final class DirectoryTargetContractTest extends ArchiveTargetContract {
     @EnabledOnOs(OS.LINUX)
     void a_directory_with_the_setgid_bit_shares_the_archive_with_its_group() throws IOException {
         Path root = Files.setAttribute(Files.createDirectory(directory.resolve("shop")), "unix:mode", 02775);
+        Files.setAttribute(Files.createDirectory(root.resolve("bases")), "unix:mode", 02775);
 
         target("shop").create("log/0/1", new byte[1]);
 
-        assertThat(modes(root, "drafts", "log", "log/0", "log/0/1")).containsExactly("2770", "2770", "2770", "640");
+        assertThat(modes(root, "bases", "drafts", "log", "log/0", "log/0/1"))
+                .containsExactly("2770", "2770", "2770", "2770", "640");
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.ratiskv.server.raft.disk;
 
+import io.ratiskv.protocol.platform.FileErrors;
+import io.ratiskv.protocol.platform.FileTrees;
 import io.ratiskv.server.consensus.MemberId;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -12,9 +14,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * store/              the live RocksDB
  * earlier/            what a removed member, or one that lost its log, had: kept until it is whole again
  * earlier.N/          an earlier/ that was still there when another incarnation ended; only an operator deletes it
- * backups/            copies that clients are fetching
+ * backups/            copies that clients are fetching, and the targets that archives and backups have used
  * restored/           what the member begins with, if it is one of a restored cluster; becomes Raft's first snapshot
  * </pre>
  */
@@ -76,11 +75,11 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Opens the directory, marking an empty one as this member's.
+     * Opens the directory, marking an empty one as this member's, and removes the access of other users.
      *
      * @param name the member's
      * @throws DataDirectoryException if it belongs to another member or cluster, is in use, holds something else,
-     *     or does not support hard links
+     *     does not support hard links, or cannot be made private
      */
     public static DataDirectory open(Path root, String clusterId, String name) {
         return open(root, clusterId, name, MemberId::drawn);
@@ -95,13 +94,14 @@ public final class DataDirectory implements AutoCloseable {
             Path root, String clusterId, String name, Function<String, MemberId> newIncarnations) {
         MemberId newIncarnation = newIncarnations.apply(name);
         try {
-            makeDurably(root);
+            makeForOwner(root);
             FileChannel lock = lock(root);
             try {
                 HardLinks.require(root, root.resolve(LOCK));
                 boolean firstBoot = !Files.exists(root.resolve(MemberFile.NAME));
                 MemberFile file =
                         firstBoot ? claim(root, clusterId, newIncarnation) : known(root, clusterId, newIncarnation);
+                DirectoryPrivacy.enforce(root);
                 return new DataDirectory(root, lock, firstBoot, newIncarnations, file);
             } catch (IOException | RuntimeException e) {
                 lock.close();
@@ -116,31 +116,8 @@ public final class DataDirectory implements AutoCloseable {
         String why = e instanceof AccessDeniedException denied
                 ? "this process's user has no permission for " + denied.getFile()
                         + "; make it this user's, or choose another directory"
-                : e.toString();
+                : FileErrors.describe(e);
         return new DataDirectoryException("member.data-directory " + root + " cannot be used: " + why, e);
-    }
-
-    /**
-     * Call before {@link #open} on a secured member. Creates a missing directory with access for this process's user
-     * only. An existing directory that other users can read is left unchanged, with a warning, because they can read
-     * its keys, values and password verifiers.
-     *
-     * @throws DataDirectoryException if the directory cannot be created
-     */
-    public static void keepFromOthers(Path root) {
-        PosixFileAttributeView view = Files.getFileAttributeView(root, PosixFileAttributeView.class);
-        if (view == null) {
-            return;
-        }
-        try {
-            if (!Files.exists(root)) {
-                makeForOwner(root);
-            } else if (view.readAttributes().permissions().contains(PosixFilePermission.OTHERS_EXECUTE)) {
-                LOG.warn("Every user of this machine can read {}, with all keys and values: chmod o= {}", root, root);
-            }
-        } catch (IOException e) {
-            throw unusable(root, e);
-        }
     }
 
     /** The identity that this disk records. */
@@ -279,11 +256,7 @@ public final class DataDirectory implements AutoCloseable {
      * As {@link #makeDurably}; a directory that is made is this process's user's alone, where the disk knows owners.
      */
     static void makeForOwner(Path directory) throws IOException {
-        if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            makeDurably(directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        } else {
-            makeDurably(directory);
-        }
+        makeDurably(directory, FileTrees.ownerOnly(directory));
     }
 
     /** Makes a directory, and those above it that are missing: a power cut does not undo it. */

@@ -89,12 +89,13 @@ public final class NewMemberDisk {
 
     /**
      * Locks the directory against members and other restores until the result is closed. A missing directory is created
-     * with access for this process's user only, like a backup file.
+     * with access for this process's user only, like a backup file; an existing one loses the access of others.
      *
      * @throws DataDirectoryException if another process holds the lock
      */
     public Closeable hold() throws IOException {
         DataDirectory.makeForOwner(root);
+        DirectoryPrivacy.enforce(root);
         FileChannel lock = DataDirectory.lock(root);
         held = true;
         return () -> {

@@ -4,13 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ratiskv.server.consensus.MemberId;
+import io.ratiskv.testing.Jvms;
+import io.ratiskv.testing.Timeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -167,16 +169,55 @@ class DataDirectoryTest {
 
     @Test
     @DisabledOnOs(OS.WINDOWS)
-    void a_new_secured_directory_is_owner_only_and_an_existing_directory_keeps_its_permissions() throws IOException {
+    void a_new_directory_is_owner_only_and_an_existing_one_loses_only_the_access_of_others() throws IOException {
         Path made = root.resolve("deep/down");
-        DataDirectory.keepFromOthers(made);
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(made)))
-                .isEqualTo("rwx------");
-        Files.setPosixFilePermissions(made, PosixFilePermissions.fromString("rwxr-xr-x"));
-        DataDirectory.keepFromOthers(made);
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(made)))
-                .isEqualTo("rwxr-xr-x");
-        assertThat(idOn(made).name()).isEqualTo("n1");
+        idOn(made);
+        assertThat(modeOf(made)).isEqualTo("700");
+
+        Files.setAttribute(made, "unix:mode", 0775);
+        idOn(made);
+        assertThat(modeOf(made)).isEqualTo("770");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void a_directory_keeps_its_setgid_bit_and_a_refused_one_all_its_permissions() throws IOException {
+        Path other = Files.createFile(root.resolve("other"));
+        Files.setAttribute(root, "unix:mode", 02775);
+        assertThatThrownBy(() -> idOn(root)).hasMessageContaining("is not empty");
+        assertThat(modeOf(root)).isEqualTo("2775");
+
+        Files.delete(other);
+        idOn(root);
+        assertThat(modeOf(root)).isEqualTo("2770");
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void in_a_directory_of_another_owner_existing_and_later_entries_are_private() throws Exception {
+        Files.setAttribute(Files.createDirectory(root.resolve("raft")), "unix:mode", 0755);
+
+        Process process = Jvms.process(
+                        OnForeignVolume.class, List.of("--enable-native-access=ALL-UNNAMED"), root.toString())
+                .start();
+
+        assertThat(process.waitFor(Timeouts.TIMEOUT)).isTrue();
+        assertThat(modeOf(root.resolve("raft"))).isEqualTo("750");
+        assertThat(modeOf(root.resolve("store"))).endsWith("0");
+    }
+
+    /** A process of its own, because it changes the umask. */
+    static final class OnForeignVolume {
+        private OnForeignVolume() {}
+
+        public static void main(String[] args) throws IOException {
+            DirectoryPrivacy.enforceBelow(Path.of(args[0]));
+            Files.createDirectory(Path.of(args[0], "store"));
+        }
+    }
+
+    private static String modeOf(Path path) throws IOException {
+        return Integer.toOctalString((Integer) Files.getAttribute(path, "unix:mode") & 07777);
     }
 
     private static MemberId idOn(Path disk) throws IOException {
