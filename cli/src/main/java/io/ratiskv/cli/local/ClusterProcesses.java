@@ -92,9 +92,6 @@ public final class ClusterProcesses {
         try (ClusterLock lock = ClusterLock.acquire(directory.path())) {
             List<LocalMember> stopped = notRunning();
             stopped.forEach(member -> PortCheck.requireFree(member.place(), layout.isSecured()));
-            if (layout.isSecured()) {
-                stopped.forEach(LocalMember::keepDataFromOthers);
-            }
             boolean make = archive.isMissing();
             for (LocalMember member : stopped) {
                 List<String> flags = new ArrayList<>();

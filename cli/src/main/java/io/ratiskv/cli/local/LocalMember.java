@@ -6,9 +6,6 @@ import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
 /** Manages the process and files of one local member. */
@@ -50,22 +47,6 @@ public final class LocalMember extends LocalProcess {
     @Override
     boolean wouldReject(String variable) {
         return variable.startsWith("RATISKV_GATEWAY_") || variable.equals("RATISKV_JAVA_OPTS");
-    }
-
-    /**
-     * Makes the data directory inaccessible to other users. A member does this only for a directory that it creates
-     * itself.
-     */
-    void keepDataFromOthers() {
-        try {
-            Files.createDirectories(data());
-            PosixFileAttributeView view = Files.getFileAttributeView(data(), PosixFileAttributeView.class);
-            if (view != null && view.readAttributes().permissions().contains(PosixFilePermission.OTHERS_EXECUTE)) {
-                view.setPermissions(PosixFilePermissions.fromString("rwx------"));
-            }
-        } catch (IOException e) {
-            throw LocalClusterException.unwritable(data(), e);
-        }
     }
 
     /** Returns whether any process has locked the data directory. */
