@@ -165,8 +165,8 @@ final class RecordedArchiveIT {
     }
 
     @Test
-    void a_single_run_starts_a_second_archive_with_a_warning_unless_that_is_forbidden(@TempDir Path work)
-            throws Exception {
+    void a_single_run_starts_a_second_archive_with_a_warning_but_refuses_a_target_that_has_lost_its_archive(
+            @TempDir Path work) throws Exception {
         try (Cluster cluster = Cluster.start("shop", work.resolve("data"))) {
             String endpoints = "--endpoints=" + cluster.endpoint();
             RealKvctl.Run first = kvctl.here("archive", "run", work + "/shop", "--once", endpoints);
@@ -177,6 +177,11 @@ final class RecordedArchiveIT {
             assertThat(work.resolve("tuesday")).doesNotExist();
             RealKvctl.Run second = kvctl.here("archive", "run", work + "/tuesday/shop", "--once", endpoints);
             assertThat(second.expect(0).err()).contains("warning", "has one elsewhere");
+
+            Files.move(work.resolve("tuesday"), work.resolve("unmounted"));
+            RealKvctl.Run third = kvctl.here("archive", "run", work + "/./tuesday/shop", "--once", endpoints);
+            assertThat(third.expect(6).err()).contains("has archived to it before", "--create");
+            assertThat(work.resolve("tuesday")).doesNotExist();
         }
     }
 
@@ -233,6 +238,11 @@ final class RecordedArchiveIT {
         @Override
         public List<String> archives(String endpoint) {
             return List.of();
+        }
+
+        @Override
+        public List<String> targets(String endpoint, List<String> used) {
+            return used;
         }
 
         @Override

@@ -32,6 +32,15 @@ public interface ArchiveSource {
     List<String> archives(String endpoint);
 
     /**
+     * Adds names to the durable list of the targets to which archives and backups have been written, which the member
+     * at {@code endpoint} keeps, and returns the newest 256 names. The members of a restored cluster begin with none.
+     *
+     * @param used each 1 to 128 letters, digits and dashes; empty to only read the list
+     * @throws BackupException with the reason {@code MALFORMED} also if the member is of release 0.8
+     */
+    List<String> targets(String endpoint, List<String> used);
+
+    /**
      * Has a member copy its store, with every write that was acknowledged before this call. The member discards the copy
      * ten minutes after the last request for it.
      *

@@ -9,6 +9,7 @@ import java.time.Instant;
  * @param id a random id, chosen when the backup was made
  * @param clusterId the cluster that was backed up
  * @param memberId the member that it was downloaded from
+ * @param incarnation the {@link Member#incarnation incarnation} of that member
  * @param version the software version of that member
  * @param term the Raft term of the entry at {@code index}
  * @param index the last log entry that the backup includes
@@ -25,6 +26,7 @@ public record Backup(
         String id,
         String clusterId,
         String memberId,
+        String incarnation,
         String version,
         long term,
         long index,

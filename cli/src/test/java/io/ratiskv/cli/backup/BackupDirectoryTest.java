@@ -1,22 +1,30 @@
 package io.ratiskv.cli.backup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ratiskv.cli.backup.BackupDirectory.Source;
 import io.ratiskv.client.Backup;
-import java.io.Closeable;
+import io.ratiskv.client.History;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which backups are retained. */
 class BackupDirectoryTest {
+    private static final Source SHOP = source("shop", "aa");
+
     @TempDir
     Path directory;
 
@@ -31,13 +39,55 @@ class BackupDirectoryTest {
 
     @Test
     void only_one_backup_schedule_can_use_a_directory_at_a_time() throws IOException {
-        BackupDirectory backups = new BackupDirectory(directory);
-        try (Closeable alone = backups.prepare()) {
-            assertThat(alone).isNotNull();
-            assertThatThrownBy(() -> new BackupDirectory(directory).prepare())
-                    .hasMessageContaining("another backup schedule is using");
+        try (BackupDirectory first = new BackupDirectory(directory);
+                BackupDirectory second = new BackupDirectory(directory)) {
+            first.prepare();
+            first.prepare();
+            assertThatThrownBy(second::prepare).hasMessageContaining("another backup schedule is using");
         }
-        backups.prepare().close();
+        try (BackupDirectory later = new BackupDirectory(directory)) {
+            later.prepare();
+        }
+    }
+
+    @Test
+    void a_rebuilt_cluster_displaces_all_backups_of_the_lost_one_but_its_newest() throws IOException {
+        schedule(SHOP, 1, 3, 100);
+        Source rebuilt = source("shop", "bb");
+        assertThat(new BackupDirectory(directory).hasBackupOf(rebuilt)).isFalse();
+
+        schedule(rebuilt, 4, 5, 0);
+        assertThat(seconds()).containsExactly(2, 3, 4, 5);
+        schedule(rebuilt, 6, 9, 1000);
+        assertThat(seconds()).containsExactly(3, 7, 8, 9);
+    }
+
+    @Test
+    void backups_without_a_history_are_pruned_if_a_later_one_is_known_to_have_the_same() throws IOException {
+        savedByRelease08(1, "lost");
+        savedByRelease08(2, "lost");
+        savedByRelease08(3, "replaced");
+        savedByRelease08(4, "current");
+        savedByRelease08(5, "current");
+        Files.writeString(directory.resolve("ratis-kv-shop-19700101T000000Z-r0.backup"), "unreadable");
+
+        schedule(SHOP, 6, 9, 0);
+
+        assertThat(seconds()).containsExactly(0, 2, 3, 7, 8, 9);
+    }
+
+    @Test
+    void the_backups_of_the_cluster_before_a_restore_give_way_unless_it_still_runs() throws IOException {
+        schedule(SHOP, 1, 3, 0);
+        History.Gap gap = new History.Gap("aa", "shop", 2, Optional.empty(), Optional.of(Instant.ofEpochSecond(4)), 0);
+        Source restored = source("shop-2", "bb", gap);
+
+        schedule(restored, 5, 6, 0);
+        assertThat(seconds()).containsExactly(2, 3, 5, 6);
+
+        schedule(SHOP, 7, 7, 0);
+        schedule(restored, 8, 9, 0);
+        assertThat(seconds()).containsExactly(2, 3, 6, 7, 8, 9);
     }
 
     @Test
@@ -50,14 +100,14 @@ class BackupDirectoryTest {
         Files.writeString(directory.resolve("monday.backup"), "saved by hand");
         Path newest = accepted(backups, "shop", 6);
 
-        assertThat(backups.prune(newest, 3)).hasSize(3);
+        assertThat(backups.prune(newest, 3, SHOP)).hasSize(3);
         assertThat(names())
                 .containsExactlyInAnyOrder(
                         "monday.backup",
-                        "ratis-kv-shop-19700101T000001Z-r1.backup".replace("shop", "shop-2"),
-                        "ratis-kv-shop-19700101T000004Z-r4.backup",
-                        "ratis-kv-shop-19700101T000005Z-r5.backup",
-                        "ratis-kv-shop-19700101T000006Z-r6.backup");
+                        "ratis-kv-shop-19700101T000001Z-r1-haa.backup".replace("shop", "shop-2"),
+                        "ratis-kv-shop-19700101T000004Z-r4-haa.backup",
+                        "ratis-kv-shop-19700101T000005Z-r5-haa.backup",
+                        "ratis-kv-shop-19700101T000006Z-r6-haa.backup");
     }
 
     @Test
@@ -68,7 +118,7 @@ class BackupDirectoryTest {
         }
         Path good = accepted(backups, "shop", 1, 13);
 
-        backups.prune(good, 1);
+        backups.prune(good, 1, SHOP);
         assertThat(backups.like(good)).containsExactly(good);
     }
 
@@ -78,12 +128,12 @@ class BackupDirectoryTest {
         accepted(backups, "shop", 1, 500);
 
         assertThatThrownBy(() -> accepted(backups, "shop", 2, 499)).hasMessageContaining("behind its backup");
-        assertThat(names()).containsExactly("ratis-kv-shop-19700101T000001Z-r500.backup");
+        assertThat(names()).containsExactly("ratis-kv-shop-19700101T000001Z-r500-haa.backup");
     }
 
     @Test
     void a_backup_with_a_lower_revision_than_an_unverified_backup_is_rejected() throws IOException {
-        Files.createFile(directory.resolve("ratis-kv-shop-19700101T000001Z-r500.unverified"));
+        Files.createFile(directory.resolve("ratis-kv-shop-19700101T000001Z-r500-haa.unverified"));
 
         assertThatThrownBy(() -> accepted(new BackupDirectory(directory), "shop", 2, 499))
                 .hasMessageContaining("behind its backup");
@@ -93,7 +143,7 @@ class BackupDirectoryTest {
     void pruning_with_a_keep_count_of_zero_is_rejected() throws IOException {
         BackupDirectory backups = new BackupDirectory(directory);
         Path good = accepted(backups, "shop", 1);
-        assertThatThrownBy(() -> backups.prune(good, 0)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> backups.prune(good, 0, SHOP)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
@@ -116,9 +166,56 @@ class BackupDirectoryTest {
     }
 
     private Path accepted(BackupDirectory backups, String cluster, int second, long revision) throws IOException {
+        return accepted(backups, source(cluster, "aa"), second, revision);
+    }
+
+    private Path accepted(BackupDirectory backups, Source source, int second, long revision) throws IOException {
         Files.writeString(backups.draft(), "verified");
-        return backups.accept(new Backup(
-                "id", cluster, "n1", "0", 1, 1, revision, 0, 0, Duration.ZERO, 0, Instant.ofEpochSecond(second), 0, 0));
+        Instant time = Instant.ofEpochSecond(second);
+        return backups.accept(
+                new Backup("id", source.clusterId(), "n1", "", "0", 1, 1, revision, 0, 0, Duration.ZERO, 0, time, 0, 0),
+                source);
+    }
+
+    /** Saves a backup every second, and keeps three. */
+    private void schedule(Source source, int firstSecond, int lastSecond, long revisionsBefore) throws IOException {
+        BackupDirectory backups = new BackupDirectory(directory);
+        for (int second = firstSecond; second <= lastSecond; second++) {
+            backups.prune(accepted(backups, source, second, revisionsBefore + second), 3, source);
+        }
+    }
+
+    private void savedByRelease08(int second, String incarnation) throws IOException {
+        Path file = directory.resolve("ratis-kv-shop-19700101T00000%dZ-r%d.backup".formatted(second, second));
+        // Only the header, and a record whose manifest has only the field 5.
+        byte[] name = incarnation.getBytes(UTF_8);
+        byte[] body = ByteBuffer.allocate(4 + name.length)
+                .put(new byte[] {0x0a, (byte) (2 + name.length), 0x2a, (byte) name.length})
+                .put(name)
+                .array();
+        CRC32C checksum = new CRC32C();
+        checksum.update(ByteBuffer.allocate(4).putInt(body.length).array());
+        checksum.update(body);
+        ByteBuffer content = ByteBuffer.allocate(20 + body.length)
+                .put("RATISKVB".getBytes(UTF_8))
+                .putInt(1)
+                .putInt(body.length)
+                .putInt((int) checksum.getValue())
+                .put(body);
+        Files.write(file, content.array());
+    }
+
+    private static Source source(String cluster, String historyId, History.Gap... gaps) {
+        return new Source(
+                cluster, new History(historyId, List.of(gaps), false, History.Acceptance.ACCEPTED), Set.of("current"));
+    }
+
+    /** The times of the backups. */
+    private List<Integer> seconds() throws IOException {
+        return names().stream()
+                .map(name -> Integer.valueOf(name.replaceAll(".*T(\\d{6})Z.*", "$1")))
+                .sorted()
+                .toList();
     }
 
     private List<String> names() throws IOException {

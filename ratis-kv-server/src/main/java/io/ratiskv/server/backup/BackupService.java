@@ -8,6 +8,7 @@ import io.ratiskv.protocol.BackupPiece;
 import io.ratiskv.protocol.BackupRead;
 import io.ratiskv.protocol.BackupRequest;
 import io.ratiskv.protocol.BackupResponse;
+import io.ratiskv.protocol.BackupTargets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -51,6 +52,7 @@ public final class BackupService {
     private final BackupTime time;
     private final SaveRate rate;
     private final LastStreamed lastStreamed;
+    private final UsedTargets targets;
     /** One permit for each copy that is or may soon be on disk, including abandoned ones. */
     private final Semaphore permits;
 
@@ -74,6 +76,7 @@ public final class BackupService {
         this.time = time;
         this.rate = new SaveRate(limits.bytesPerSecond(), time.nanos());
         this.lastStreamed = new LastStreamed(home.resolve(LAST_STREAMED));
+        this.targets = new UsedTargets(home);
         this.permits = new Semaphore(limits.openMax());
         copier.execute(this::recoverDirectory);
     }
@@ -92,6 +95,11 @@ public final class BackupService {
             case ARCHIVED -> {
                 CompletableFuture<BackupResponse> answer = new CompletableFuture<>();
                 run(reads, () -> answer.complete(log.archived(request.getArchived())), answer);
+                yield answer;
+            }
+            case TARGETS -> {
+                CompletableFuture<BackupResponse> answer = new CompletableFuture<>();
+                run(reads, () -> answer.complete(targets(request.getTargets())), answer);
                 yield answer;
             }
             case STEP_NOT_SET ->
@@ -270,6 +278,12 @@ public final class BackupService {
                 () -> run(reads, () -> answer.complete(log.read(request)), answer),
                 refusal -> answer.completeExceptionally(BackupRefused.because(refusal)));
         return answer;
+    }
+
+    private BackupResponse targets(BackupTargets used) throws IOException {
+        return BackupResponse.newBuilder()
+                .setTargets(BackupTargets.newBuilder().addAllNames(targets.add(used.getNamesList())))
+                .build();
     }
 
     private CompletableFuture<BackupResponse> close(BackupClose request) {

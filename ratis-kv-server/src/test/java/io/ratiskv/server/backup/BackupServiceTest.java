@@ -14,6 +14,7 @@ import io.ratiskv.protocol.BackupPiece;
 import io.ratiskv.protocol.BackupRead;
 import io.ratiskv.protocol.BackupRequest;
 import io.ratiskv.protocol.BackupResponse;
+import io.ratiskv.protocol.BackupTargets;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.fakes.ManualClock;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
@@ -376,6 +378,26 @@ class BackupServiceTest {
                 .join();
         copier.runAll();
         assertThat(service.lastStreamedSeconds()).isEqualTo(1_700_000_000);
+    }
+
+    @Test
+    void the_newest_used_targets_survive_a_restart() {
+        assertThat(targets(service(), List.of())).isEmpty();
+        assertThat(targets(service(), List.of("a"))).containsExactly("a");
+        assertThat(targets(service(), List.of("b", "a"))).containsExactly("a", "b");
+        assertRefused("malformed", () -> targets(service(), List.of("two\nlines")));
+
+        List<String> many = IntStream.range(1, UsedTargets.NAMES_MAX)
+                .mapToObj(Integer::toString)
+                .toList();
+        assertThat(targets(service(), many)).hasSize(UsedTargets.NAMES_MAX).startsWith("b");
+    }
+
+    private static List<String> targets(BackupService service, List<String> used) {
+        BackupRequest request = BackupRequest.newBuilder()
+                .setTargets(BackupTargets.newBuilder().addAllNames(used))
+                .build();
+        return service.handle(request, 0, Runnable::run).join().getTargets().getNamesList();
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.ratiskv.cli.archive;
 
 import io.ratiskv.client.Admin;
 import io.ratiskv.client.ArchiveSource;
-import io.ratiskv.client.KvException;
 import io.ratiskv.client.Member;
 import java.util.List;
 
@@ -19,28 +18,6 @@ public interface ArchivedCluster {
     }
 
     ArchiveSource source();
-
-    /** Whether a member keeps its log for an archive. */
-    default boolean isArchived() {
-        KvException failure = null;
-        boolean hasAnswer = false;
-        for (Member member : members()) {
-            try {
-                if (!member.clientAddress().isEmpty()) {
-                    if (!source().archives(member.clientAddress()).isEmpty()) {
-                        return true;
-                    }
-                    hasAnswer = true;
-                }
-            } catch (KvException e) {
-                failure = e;
-            }
-        }
-        if (failure != null && !hasAnswer) {
-            throw failure;
-        }
-        return false;
-    }
 
     /** Adapts a client. */
     static ArchivedCluster of(Admin admin) {

@@ -50,6 +50,7 @@ public final class Archiver {
     private final ArchiveTarget target;
     private final @Nullable ArchiveKey key;
     private final ArchivedCluster cluster;
+    private final TargetRecord record;
     private final Options options;
     private final InstantSource clock;
     private final Consumer<String> notes;
@@ -60,6 +61,8 @@ public final class Archiver {
     /** What to do if the target holds no archive. */
     public enum Creation {
         ALLOWED,
+        /** Create one, unless the cluster has archived to this location, or may have. */
+        AT_FIRST_START,
         NEVER
     }
 
@@ -82,9 +85,9 @@ public final class Archiver {
         public static final Duration VERIFY_EVERY = Duration.ofDays(1);
         public static final int VERIFY_MIB_PER_SECOND = 16;
 
-        /** With the default read-back, and creates an archive if necessary. */
+        /** With the default read-back, and creates an archive at the first start. */
         public Options(Duration interval, @Nullable Duration keep, Duration baseEvery) {
-            this(interval, keep, baseEvery, VERIFY_EVERY, (long) VERIFY_MIB_PER_SECOND << 20, Creation.ALLOWED);
+            this(interval, keep, baseEvery, VERIFY_EVERY, (long) VERIFY_MIB_PER_SECOND << 20, Creation.AT_FIRST_START);
         }
     }
 
@@ -116,6 +119,7 @@ public final class Archiver {
         this.target = target;
         this.key = key;
         this.cluster = cluster;
+        this.record = TargetRecord.ofArchive(cluster, target);
         this.options = options;
         this.clock = clock;
         this.notes = notes;
@@ -280,11 +284,27 @@ public final class Archiver {
         if (options.creation() == Creation.NEVER) {
             throw new TargetException(absent + ", and --no-create was given. " + advice, false, null);
         }
-        boolean isArchived = cluster.isArchived();
+        TargetRecord.Use use = record.ofArchives();
+        String objection = switch (use) {
+            case NO_ARCHIVE, ELSEWHERE -> "";
+            case POSSIBLY_HERE -> "has an archive whose location it does not know";
+            case HERE -> "has archived to it before";
+        };
+        if (!objection.isEmpty() && options.creation() == Creation.AT_FIRST_START) {
+            if (!Archive.isAbsent(target)) {
+                // Another archiver has just had its first start.
+                return Archive.openForWriting(target, key, clusterId);
+            }
+            throw new TargetException(
+                    absent + ", although cluster " + clusterId + " " + objection + ", so nothing was archived. "
+                            + advice + ". To start a new archive there, run the command once with --create",
+                    false,
+                    null);
+        }
         Archive archive = Archive.openOrCreate(target, key, clusterId);
         String created = "created a new archive of cluster " + clusterId + " at " + target.location();
         notes.accept(
-                isArchived
+                use == TargetRecord.Use.ELSEWHERE
                         ? "warning: " + created + ", although the cluster has one elsewhere, which is not continued. "
                                 + advice
                         : created);
@@ -339,6 +359,7 @@ public final class Archiver {
         for (Member member : on.log().members()) {
             try {
                 if (last.number() > 0 && last.incarnations().contains(member.incarnation())) {
+                    record.recordAt(member, on.archive().id());
                     cluster.source()
                             .archived(member.clientAddress(), on.archive().id(), last.last());
                 }

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.cli.archive.Archiver.Creation;
 import io.ratiskv.client.ArchiveSource.Mark;
+import io.ratiskv.client.UnavailableException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -38,7 +39,7 @@ final class ArchiveHealthTest {
     private final ModelCluster cluster = new ModelCluster();
     private final List<String> notes = new CopyOnWriteArrayList<>();
     private ArchiveKey key;
-    private Creation creation = Creation.ALLOWED;
+    private Creation creation = Creation.AT_FIRST_START;
     private Duration keep = HOUR.multipliedBy(1000);
     private Duration baseEvery = HOUR;
     private FutureTask<Void> running;
@@ -316,6 +317,7 @@ final class ArchiveHealthTest {
         archive(1);
         Map<String, byte[]> real = new TreeMap<>(target.objects);
         target.objects.clear();
+        creation = Creation.ALLOWED;
         archive(1);
         Map<String, byte[]> local = new TreeMap<>(target.objects);
         Archive opened = open();
@@ -342,17 +344,53 @@ final class ArchiveHealthTest {
     }
 
     @Test
-    void a_single_run_creates_an_archive_unless_that_is_forbidden_and_warns_about_a_second() throws Exception {
+    void the_first_start_creates_an_archive_unless_that_is_forbidden() throws Exception {
         creation = Creation.NEVER;
         assertThatIOException().isThrownBy(() -> archive(1)).withMessageContaining("--no-create");
-        creation = Creation.ALLOWED;
+        creation = Creation.AT_FIRST_START;
         archive(1);
         archive(1);
         assertThat(notes).containsOnlyOnce("created a new archive of cluster shop at memory");
+    }
 
-        target.objects.clear();
+    @Test
+    void a_target_that_has_lost_its_archive_is_refused_although_the_members_keep_no_log_for_it() throws Exception {
+        cluster.down.add("n1");
         archive(1);
-        assertThat(notes).anyMatch(note -> note.startsWith("warning: created a new archive"));
+        cluster.down.clear();
+        cluster.archiveIds.clear();
+        target.objects.clear();
+
+        cluster.down.addAll(Set.of("n2", "n3"));
+        assertThatThrownBy(() -> archive(1)).isInstanceOf(UnavailableException.class);
+        cluster.down.remove("n2");
+        assertThatIOException().isThrownBy(() -> archive(1)).withMessageContaining("has archived to it before");
+        assertThatIOException().isThrownBy(archiver()::run).withMessageContaining("--create");
+        assertThat(target.objects).isEmpty();
+
+        creation = Creation.ALLOWED;
+        assertThat(archive(1).isRestorable()).isTrue();
+    }
+
+    @Test
+    void an_empty_target_is_refused_while_the_cluster_has_an_archive_of_unknown_location() throws Exception {
+        cluster.recordsTargets = false;
+        archive(1);
+        target.objects.clear();
+
+        assertThatIOException().isThrownBy(() -> archive(1)).withMessageContaining("location it does not know");
+        cluster.recordsTargets = true;
+        assertThatIOException().isThrownBy(() -> archive(1)).withMessageContaining("location it does not know");
+    }
+
+    @Test
+    void an_archiver_joins_the_archive_that_another_creates_during_its_start() throws Exception {
+        archive(1);
+        Map<String, byte[]> created = new TreeMap<>(target.objects);
+        target.objects.clear();
+        cluster.duringQuery = () -> target.objects.putAll(created);
+
+        assertThat(archive(1).isRestorable()).isTrue();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.ratiskv.cli.archive;
 
 import io.ratiskv.client.ArchiveSource;
 import io.ratiskv.client.Backup;
+import io.ratiskv.client.BackupException;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Member;
 import io.ratiskv.client.UnavailableException;
@@ -24,6 +25,8 @@ final class ModelCluster implements ArchivedCluster, ArchiveSource, InstantSourc
 
     final Map<String, Long> firstKept = new TreeMap<>(Map.of("n1", 0L, "n2", 0L, "n3", 0L));
     final Map<String, Long> reported = new ConcurrentHashMap<>();
+    final Map<String, Set<String>> archiveIds = new ConcurrentHashMap<>();
+    final Map<String, Set<String>> targets = new ConcurrentHashMap<>();
     final Set<String> down = new HashSet<>();
     final List<Mark> states = new CopyOnWriteArrayList<>(List.of(new Mark(0, 1, 0)));
     String id = "shop";
@@ -34,6 +37,8 @@ final class ModelCluster implements ArchivedCluster, ArchiveSource, InstantSourc
     int chunkEntries = 3;
     String damaged = "";
     boolean stamps = true;
+    boolean recordsTargets = true;
+    Runnable duringQuery = () -> {};
 
     private final List<Entry> log = new CopyOnWriteArrayList<>(List.of(new Entry(0, 1, 0, Bytes.EMPTY)));
 
@@ -127,12 +132,27 @@ final class ModelCluster implements ArchivedCluster, ArchiveSource, InstantSourc
     public void archived(String endpoint, String archiveId, long index) {
         requireUp(endpoint);
         reported.put(endpoint, index);
+        archiveIds
+                .computeIfAbsent(endpoint, none -> ConcurrentHashMap.newKeySet())
+                .add(archiveId);
     }
 
     @Override
     public List<String> archives(String endpoint) {
         requireUp(endpoint);
-        return reported.containsKey(endpoint) ? List.of("an-archive") : List.of();
+        duringQuery.run();
+        return List.copyOf(archiveIds.getOrDefault(endpoint, Set.of()));
+    }
+
+    @Override
+    public List<String> targets(String endpoint, List<String> used) {
+        requireUp(endpoint);
+        if (!recordsTargets) {
+            throw new BackupException("the request has no known step", BackupException.Reason.MALFORMED);
+        }
+        Set<String> names = targets.computeIfAbsent(endpoint, none -> ConcurrentHashMap.newKeySet());
+        names.addAll(used);
+        return List.copyOf(names);
     }
 
     private void requireUp(String endpoint) {
@@ -149,6 +169,7 @@ final class ModelCluster implements ArchivedCluster, ArchiveSource, InstantSourc
                 "copy",
                 id,
                 member,
+                member + incarnation,
                 "",
                 1,
                 state.index(),

@@ -29,7 +29,8 @@ import picocli.CommandLine.Parameters;
             "Copies the committed log to an archive as it grows, adds a base copy of the store when one is due, and deletes"
                     + " what is older than --keep. Writes never wait for it.",
             "It reads the archive back, reports missing and damaged objects, and adds a base that does not need them.",
-            "Runs until interrupted, and retries failures. Several archivers may write the same archive."
+            "Runs until interrupted, and retries failures. Several archivers may write the same archive. It refuses a TARGET"
+                    + " that has lost its archive, as when it is not mounted."
         },
         footer = {
             "  kvctl archive run /mnt/backups/shop",
@@ -85,10 +86,13 @@ final class ArchiveRunCommand extends SessionCommand {
             description = "Maximum read rate of that verification, in MiB per second. Default: 16.")
     private int verifyRate = Archiver.Options.VERIFY_MIB_PER_SECOND;
 
-    @Option(names = "--create", description = "Create an archive if TARGET holds none. This is the default.")
+    @Option(
+            names = "--create",
+            description = "Create an archive if TARGET holds none, although the cluster has archived to it before. Give"
+                    + " it once, after the archive was lost. A first start does not need it.")
     private boolean create;
 
-    @Option(names = "--no-create", description = "Fail if TARGET holds no archive, as when it is not mounted.")
+    @Option(names = "--no-create", hidden = true)
     private boolean noCreate;
 
     @Option(
@@ -118,7 +122,9 @@ final class ArchiveRunCommand extends SessionCommand {
         if (create && noCreate) {
             throw new UsageException("give either --create or --no-create");
         }
-        Archiver.Creation creation = noCreate ? Archiver.Creation.NEVER : Archiver.Creation.ALLOWED;
+        Archiver.Creation creation = noCreate
+                ? Archiver.Creation.NEVER
+                : create ? Archiver.Creation.ALLOWED : Archiver.Creation.AT_FIRST_START;
         ArchiveTarget target = ArchiveOptions.target(session, location);
         ArchiveKey key = archive.key(session);
         try (KvClient db = session.connect()) {

@@ -1,6 +1,9 @@
 package io.ratiskv.cli.command.backup;
 
+import io.ratiskv.cli.archive.ArchivedCluster;
+import io.ratiskv.cli.archive.TargetRecord;
 import io.ratiskv.cli.backup.BackupDirectory;
+import io.ratiskv.cli.backup.BackupDirectory.Source;
 import io.ratiskv.cli.backup.BackupMetricsFile;
 import io.ratiskv.cli.command.common.SessionCommand;
 import io.ratiskv.cli.command.common.ShutdownSignal;
@@ -11,14 +14,15 @@ import io.ratiskv.cli.output.Format;
 import io.ratiskv.cli.output.RowSink;
 import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.cli.session.UsageException;
+import io.ratiskv.client.Admin;
 import io.ratiskv.client.Backup;
 import io.ratiskv.client.BackupFileException;
 import io.ratiskv.client.BackupFiles;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
+import io.ratiskv.client.Member;
 import io.ratiskv.protocol.platform.FileErrors;
 import io.ratiskv.protocol.units.Units;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +31,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,6 +42,8 @@ import picocli.CommandLine.Option;
             "Periodically saves a backup into a directory, verifies it, and then deletes the oldest"
                     + " backups beyond --keep. Never deletes the newest valid backup, or any verified one after"
                     + " a failure. Backups that are too new to verify are kept too, and counted separately.",
+            "It keeps the newest backup of each former cluster history. It refuses a directory that has lost this"
+                    + " cluster's backups, as when it is not mounted.",
             "Runs until interrupted. With --once, saves one backup and exits, which suits cron and" + " Kubernetes."
         },
         footer = {
@@ -72,6 +79,13 @@ final class SnapshotScheduleCommand extends SessionCommand {
     private boolean once;
 
     @Option(
+            names = "--create",
+            description =
+                    "Start afresh in a directory that has lost this cluster's backups. Give it once. A first start"
+                            + " does not need it.")
+    private boolean create;
+
+    @Option(
             names = "--from",
             paramLabel = "HOST:PORT",
             description = "Client address of the member to copy from. Default: a Raft follower.")
@@ -96,10 +110,12 @@ final class SnapshotScheduleCommand extends SessionCommand {
         if (every.compareTo(EVERY_MIN) < 0 || every.compareTo(EVERY_MAX) > 0) {
             throw new UsageException("--every must be 1s to 365d");
         }
-        BackupDirectory backups = new BackupDirectory(session.resolve(directory));
         BackupMetricsFile backupMetrics = metrics == null ? null : new BackupMetricsFile(session.resolve(metrics));
         RowSink rows = session.output(Format.SIMPLE).live();
-        try (Closeable alone = backups.prepare()) {
+        try (BackupDirectory backups = new BackupDirectory(session.resolve(directory))) {
+            if (Files.exists(backups.path())) {
+                backups.prepare(); // An unusable directory ends the command, instead of failing every backup.
+            }
             if (once) {
                 attempt(backups, backupMetrics, rows);
                 return ExitCode.OK;
@@ -152,10 +168,24 @@ final class SnapshotScheduleCommand extends SessionCommand {
     private void attempt(BackupDirectory backups, @Nullable BackupMetricsFile backupMetrics, RowSink rows)
             throws IOException, InterruptedException {
         long started = System.nanoTime();
-        try {
-            Backup backup = save(backups);
-            Path file = backups.fileOf(backup);
-            int deleted = backups.prune(file, keep).size();
+        try (KvClient db = session.connect()) {
+            List<Member> members = db.admin().members();
+            Source source = new Source(
+                    db.admin().clusterId(),
+                    db.admin().history(),
+                    members.stream().map(Member::incarnation).collect(Collectors.toSet()));
+            TargetRecord record = TargetRecord.ofBackups(ArchivedCluster.of(db.admin()), backups.path());
+            if (!create && !backups.hasBackupOf(source) && record.isUsed()) {
+                throw new IOException(backups.path() + " has no backup of cluster " + source.clusterId()
+                        + ", although its backups were saved there before, so none was saved now. Check that the file"
+                        + " system is mounted. To start afresh there, run the command once with --create");
+            }
+            backups.prepare();
+            Backup backup = save(db.admin(), backups, source);
+            create = false;
+            recordUse(record, members);
+            Path file = backups.fileOf(backup, source);
+            int deleted = backups.prune(file, keep, source).size();
             int kept = backups.like(file).size();
             Duration took = Duration.ofNanos(System.nanoTime() - started);
             note(backupMetrics, f -> f.succeeded(Instant.now(), took, Files.size(file), kept));
@@ -187,19 +217,32 @@ final class SnapshotScheduleCommand extends SessionCommand {
         }
     }
 
-    private Backup save(BackupDirectory backups) throws IOException, InterruptedException {
+    private void recordUse(TargetRecord record, List<Member> members) {
+        for (Member member : members) {
+            try {
+                record.recordAt(member, "");
+            } catch (KvException e) {
+                session.console()
+                        .note("warning: member " + member.id() + " was not told of the directory: " + e.getMessage());
+            }
+        }
+    }
+
+    private Backup save(Admin admin, BackupDirectory backups, Source source) throws IOException, InterruptedException {
         // An earlier run may have completed this file and exited before verifying it, so it may be outdated.
         Files.deleteIfExists(backups.draft());
-        try (KvClient db = session.connect();
-                TransferProgress progress = new TransferProgress(session.console())) {
-            return db.admin().backup(backups.draft(), from, progress::show, backup -> {
+        try (TransferProgress progress = new TransferProgress(session.console())) {
+            return admin.backup(backups.draft(), from, progress::show, backup -> {
                 progress.close();
+                if (!admin.history().id().equals(source.history().id())) {
+                    throw new IOException("the cluster was restored during the backup, which was not kept; repeat it");
+                }
                 try {
-                    verify(backups, backup);
+                    verify(backups, backup, source);
                 } catch (InterruptedException e) {
                     throw new InterruptedCheck(e);
                 }
-                backups.accept(backup);
+                backups.accept(backup, source);
             });
         } catch (InterruptedCheck e) {
             throw e.interruption;
@@ -218,7 +261,8 @@ final class SnapshotScheduleCommand extends SessionCommand {
     }
 
     /** Verifies the new backup, and deletes it if it is invalid so that it cannot be mistaken for a valid one. */
-    private void verify(BackupDirectory backups, Backup backup) throws IOException, InterruptedException {
+    private void verify(BackupDirectory backups, Backup backup, Source source)
+            throws IOException, InterruptedException {
         Path draft = backups.draft();
         try (TransferProgress progress = new TransferProgress(session.console())) {
             if (checksumsOnly) {
@@ -229,8 +273,8 @@ final class SnapshotScheduleCommand extends SessionCommand {
             }
         } catch (BackupFileException | RestoreException bad) {
             if (RestoreException.isTooNew(bad)) {
-                Path kept = backups.keepUnverified(backup);
-                backups.prune(kept, keep);
+                Path kept = backups.keepUnverified(backup, source);
+                backups.prune(kept, keep, source);
                 session.console().note("kvctl: kept " + kept + "; upgrade kvctl to verify it");
                 throw bad;
             }

@@ -20,6 +20,7 @@ import io.ratiskv.protocol.BackupManifest;
 import io.ratiskv.protocol.BackupRead;
 import io.ratiskv.protocol.BackupRequest;
 import io.ratiskv.protocol.BackupResponse;
+import io.ratiskv.protocol.BackupTargets;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,6 +88,13 @@ public final class ArchiveRequests implements ArchiveSource {
     @Override
     public List<String> archives(String endpoint) {
         return List.copyOf(chunk(endpoint, Long.MAX_VALUE, 0).getArchiveIdsList());
+    }
+
+    @Override
+    public List<String> targets(String endpoint, List<String> used) {
+        BackupRequest.Builder request =
+                BackupRequest.newBuilder().setTargets(BackupTargets.newBuilder().addAllNames(used));
+        return List.copyOf(ask(endpoint, request).getTargets().getNamesList());
     }
 
     @Override

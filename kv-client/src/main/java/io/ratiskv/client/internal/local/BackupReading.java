@@ -65,6 +65,7 @@ public final class BackupReading {
                 manifest.getId(),
                 manifest.getClusterId(),
                 manifest.getMemberId(),
+                manifest.getIncarnation(),
                 manifest.getVersion(),
                 manifest.getTerm(),
                 manifest.getIndex(),
