@@ -378,6 +378,7 @@ step_restore() {
     expect "^${prefix}7\$" kvctl aside-0 range "$prefix" --prefix --keys-only -o simple
     expect '^1$' kvctl aside-0 range "$prefix" --prefix --count-only -o simple
     expect_all_writes aside
+    accept_restore aside
     if ! is_secured; then
         k exec kv-toolbox -- java @/app/kvctl undo "$prefix" --prefix --endpoints kv:7100 --source aside:7100 --apply \
             --timeout=60s
@@ -402,6 +403,7 @@ step_standby() {
     deploy site
     expect 'commits writes' h test site --logs
     expect_all_writes site
+    accept_restore site
     uninstall site
     delete_volumes site
     values kv archive
@@ -445,6 +447,7 @@ step_salvage() {
         k exec -i "$pod" -c upload -- sh -c 'cat > /upload/restore.backup && touch /upload/done' < "$work/last.backup"
     done
     await all_ready kv
+    accept_restore kv
     need_cluster
     deploy kv
     note=''

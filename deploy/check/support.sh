@@ -166,6 +166,11 @@ new_archive() {
     values kv archive "archive: {enabled: true, target: '$(< "$work/target")', secret: archive}"
 }
 
+# accept_restore RELEASE: the recovered cluster must be paused until then.
+accept_restore() {
+    expect 'messages are delivered again' kvctl "$1-0" restore accept
+}
+
 # Returns when the archive has every write that was acknowledged so far.
 complete_archive() {
     k exec deployment/kv-archiver -- java @/app/kvctl archive run "$(< "$work/target")" --once --endpoints=kv:7100 --timeout=60s

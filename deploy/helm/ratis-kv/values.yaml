@@ -219,7 +219,8 @@ monitoring:
 #     resources: {}                          # also extraEnv, extraVolumes and extraVolumeMounts
 workers: {}
 
-# Fills the members' volumes before they start (docs/operate/kubernetes-recovery.md).
+# Fills the members' volumes before they start (docs/operate/kubernetes-recovery.md). After a restore or promotion, the
+# cluster delivers no messages until `kvctl restore accept`.
 recovery:
   # restore    from recovery.source, which is an archive or a backup file
   # upload     from a backup file that you send to each pod
@@ -237,8 +238,6 @@ recovery:
   # The point at which a restore or promotion ends: a time such as 2026-03-02T14:05:00Z, or a log index.
   to: ""
   toIndex: 0
-  # After a restore or promotion, the cluster delivers no messages until `kvctl restore accept`.
-  paused: false
   # Further options of the command, such as --delay=1h, --to-end or --reset-access.
   args: []
 

@@ -131,7 +131,10 @@ gateway-plain: {{ .Values.gateway.plaintextPort }}
 {{- end }}
 {{- end }}
 
-{{/* Identifies a recovery, so that the hooks can tell a repeated one from a new one. */}}
+{{/*
+Identifies a recovery, so that the hooks can tell a repeated one from a new one. The value paused has no other effect, but
+pods of chart 0.8 have it in their identification.
+*/}}
 {{- define "ratis-kv.recovery" -}}
 {{- with .Values.recovery -}}
 {{- if has .mode (list "" "relocate") -}}

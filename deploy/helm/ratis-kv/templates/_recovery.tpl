@@ -24,7 +24,8 @@
 {{- end -}}
 {{- if has $recovery.mode (list "restore" "upload" "promote") -}}
   {{- $args = concat $args (list "--member=$(POD_NAME)" (print "--new-cluster-id=" .Values.clusterId) "--keep-own") -}}
-  {{- if $recovery.paused }}{{ $args = append $args "--paused" }}{{ end -}}
+  {{- /* An image of 0.8 pauses only with this option. */ -}}
+  {{- $args = append $args "--paused" -}}
 {{- end -}}
 {{- if and (include "ratis-kv.readsArchive" .) $recovery.source.keySecret -}}
   {{- $args = append $args "--key-file=/etc/ratis-kv/archive-key/archive.key" -}}

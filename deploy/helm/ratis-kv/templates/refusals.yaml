@@ -205,9 +205,6 @@ by the hook `prepare`, because a rollback and Argo CD render without access to i
 {{- if and .Release.IsInstall (or $recovery.source.target $recovery.args) (not $recovery.mode) (not $values.toolbox.enabled) }}
   {{- $problems = append $problems "recovery.source and recovery.args have no effect without recovery.mode, and the cluster would start empty." }}
 {{- end }}
-{{- if and .Release.IsInstall $recovery.paused (has $recovery.mode (list "" "relocate")) (not $values.toolbox.enabled) }}
-  {{- $problems = append $problems "recovery.paused has an effect only on a restore or a promotion. Set recovery.mode." }}
-{{- end }}
 {{- if and $recovery.to $recovery.toIndex }}
   {{- $problems = append $problems "Set either recovery.to or recovery.toIndex, not both." }}
 {{- end }}

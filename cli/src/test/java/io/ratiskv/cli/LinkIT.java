@@ -85,6 +85,7 @@ final class LinkIT {
 
             run(shop, "snapshot save shop.backup");
             members.get(shop).restore(directory.resolve("shop/shop.backup"));
+            run(shop, "restore accept");
             assertThat(exitCode(link())).as(output()).isEqualTo(1);
             Matcher choice = Pattern.compile("--accept-repeats (\\S+)\\. ").matcher(output());
             assertThat(choice.find()).as(output()).isTrue();

@@ -235,6 +235,7 @@ final class ReconnectServicesIT {
 
         Cluster restored = restore();
         relay();
+        site.run("restore accept").expect(0);
         relayToBoth(restored, "new");
 
         assertThat(restored.messages("kept")).containsExactly("before", "after", "new");
@@ -257,6 +258,7 @@ final class ReconnectServicesIT {
         shop.stop();
 
         Cluster source = restore();
+        source.db().admin().acceptRestore();
         carry(source, depot, printedOptions(source, depot));
         assertThat(depot.messages("incoming")).containsExactly("order", "order");
 
@@ -264,6 +266,7 @@ final class ReconnectServicesIT {
         site.run("snapshot restore depot.backup --member n1 --new-cluster-id depot-2 --data-dir depot-2/n1")
                 .expect(0);
         Cluster target = site.cluster("depot-2", 1).start();
+        target.db().admin().acceptRestore();
         source.db().queues().send(Message.to("orders").body("new"));
         carry(source, target, printedOptions(source, target));
         assertThat(target.messages("incoming")).containsExactly("order", "new");

@@ -187,8 +187,8 @@ final class RestoreRemediesIT {
                 }
             }
         };
-        RestoreTool.NewCluster cluster = new RestoreTool.NewCluster(
-                "shop-2", 1, false, false, false, false, Map.of("n1", directory.resolve(NEW_DATA)));
+        RestoreTool.NewCluster cluster =
+                new RestoreTool.NewCluster("shop-2", 1, false, false, false, Map.of("n1", directory.resolve(NEW_DATA)));
         try (ReplicaProcess replica =
                 new RestoreTool(ServerJvm.ofProcess("256m", List.of()), listener::at).replay("shop", cluster)) {
             replica.keepOnlyWhatLeadsTo(archive.id(), RestorePoint.LATEST);

@@ -5,6 +5,7 @@ import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ratiskv.protocol.platform.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,8 +121,10 @@ class SnapshotIT {
         String[] restore = {
             "snapshot", "restore", file, "--dir", restored.toString(), "--base-port", "" + kvctl.basePort()
         };
-        assertThat(kvctl.run(restore).expect(0).out()).contains("members n1, n2, n3");
-        assertThat(kvctl.here(restore).expect(2).err()).contains("a restore creates a new one");
+        RealKvctl.Run done = kvctl.run(restore).expect(0);
+        assertThat(done.out()).contains("members n1, n2, n3");
+        assertThat(done.err()).contains("kvctl restore accept");
+        assertThat(kvctl.here(append(restore, "--paused")).expect(2).err()).contains("a restore creates a new one");
         up(restored, "3");
         String endpoints = "127.0.0.1:" + kvctl.basePort() + ",127.0.0.1:" + (kvctl.basePort() + 1);
         assertThat(kvctl.here("get", "kept", "--endpoints", endpoints).expect(0).out())
@@ -131,6 +134,14 @@ class SnapshotIT {
                         .out())
                 .containsPattern("\"revision\":[0-9]{16}\\b");
         kvctl.here("check", "--endpoints", endpoints).expect(0);
+        assertThat(kvctl.here("restore", "accept", "--endpoints", endpoints)
+                        .expect(0)
+                        .out())
+                .contains("messages are delivered again");
+        String lost = directory.resolve("backups").toString();
+        FileTrees.delete(Path.of(lost));
+        kvctl.here("snapshot", "schedule", "--once", "--checksums-only", "--directory", lost, "--endpoints", endpoints)
+                .expect(0);
     }
 
     private void refusals(String file) throws IOException {
@@ -237,7 +248,7 @@ class SnapshotIT {
             kvctl.here(schedule).expect(0);
         }
         List<String> kept = names(backups);
-        assertThat(kept).hasSize(2).allMatch(name -> name.matches("ratis-kv-local-.*-r[34]\\.backup"));
+        assertThat(kept).hasSize(2).allMatch(name -> name.matches("ratis-kv-local-.*-r[34]-h[0-9a-f]{16}\\.backup"));
         assertThat(metrics).content().contains("ratiskv_backup_last_attempt_good 1");
         for (String name : kept) {
             kvctl.here("snapshot", "verify", backups.resolve(name).toString(), "--checksums-only")
@@ -249,6 +260,15 @@ class SnapshotIT {
                 .isEqualTo(3);
         assertThat(names(backups)).as("nothing is deleted when a backup fails").isEqualTo(kept);
         assertThat(metrics).content().contains("ratiskv_backup_last_attempt_good 0");
+
+        Files.move(backups, directory.resolve("unmounted"));
+        assertThat(kvctl.here(schedule).expect(6).err()).contains("is mounted", "--create");
+        assertThat(backups).doesNotExist();
+        Files.createDirectory(backups);
+        kvctl.here(schedule).expect(6);
+        assertThat(names(backups)).isEmpty();
+        kvctl.here(append(schedule, "--create", "--checksums-only")).expect(0);
+        assertThat(names(backups)).hasSize(1);
     }
 
     private static void up(Path cluster, String nodes) throws IOException, InterruptedException {

@@ -151,7 +151,7 @@ final class UpSecureIT {
                 .isEqualTo("hello\n");
 
         assertThat(kvctl.here(report.toArray(String[]::new)).expect(0).out())
-                .contains("-> kvctl user disable report", "report (password)", "The cluster runs normally")
+                .contains("-> kvctl user disable report", "report (password)", "No messages are delivered")
                 .doesNotContain("could not be examined");
         assertThat(kvctl.here("--user", "report", "--user-password-file", passwordFile, "restore", "report")
                         .expect(0)
@@ -159,7 +159,7 @@ final class UpSecureIT {
                 .contains(
                         "access (unchecked): the users and certificates could not be examined",
                         "sagas (unchecked): the sagas of the default namespace could not be examined");
-        assertThat(kvctl.here("doctor").out()).containsPattern("note +cluster +the latest restore has not been");
+        assertThat(kvctl.here("doctor").out()).containsPattern("warning +cluster +no messages are delivered");
     }
 
     private void assertLeadsWithoutNativeCryptography(String member) throws IOException {

@@ -115,7 +115,6 @@ class ChartTest {
             recovery: {mode: restore, to: 10m}                      | pattern
             recovery: {source: {target: 's3://a'}}                  | would start empty
             security: {certManager: {users: [orders]}}              | need security.certManager.enabled
-            recovery: {paused: true}                                | only on a restore or a promotion
             recovery: {toIndex: 7}                                  | only with recovery.mode
             {clusterId: b, archive: {enabled: true, target: 's3://a'}, recovery: {mode: restore, source: {target: 's3://a'}}} | a new target
             fullnameOverride: 1st                                   | cannot name
@@ -244,10 +243,10 @@ class ChartTest {
         "upload, true, true",
         "promote, true, true",
         "standby, true, false",
-        "upload, false, false"
+        "upload, false, true"
     })
-    void the_pause_is_passed_to_the_commands_that_create_a_cluster(String mode, boolean paused, boolean passed)
-            throws Exception {
+    void the_commands_that_create_a_cluster_pause_it_whatever_the_values_say(
+            String mode, boolean paused, boolean passed) throws Exception {
         String values = "{clusterId: b, recovery: {source: {target: 's3://a'}, mode: %s, paused: %s}}";
 
         assertThat(members(values.formatted(mode, paused)).toString().contains("\"--paused\""))

@@ -156,6 +156,7 @@ class RestoreSequenceIT {
     private void startTarget(LocalCluster cluster) {
         target = closeLater(cluster);
         depot = closeLater(Clients.open(target.endpoints(), "depot"));
+        depot.admin().acceptRestore();
         depot.queues().declare(QueueSpec.of(LINKED));
         depot.queues().consume(Consume.from(LINKED), (message, tx) -> {
             String name = message.header("name").orElseThrow();

@@ -80,6 +80,7 @@ class StandbyIT {
                     KvClient successor = scenario.client(promoted);
                     List<KeyValue> state = ClusterArchive.read(successor, Range.all());
 
+                    successor.admin().acceptRestore();
                     List<String> queues = consumeQueues(successor);
                     ClusterArchive.start(old);
                     Map<String, List<Recorded>> history = workloads.finish();

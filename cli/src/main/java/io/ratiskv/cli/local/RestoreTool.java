@@ -47,7 +47,6 @@ public final class RestoreTool {
      * @param keepOwn whether to keep a directory that already belongs to that member of the new cluster, instead of
      *     failing
      * @param resetAccess whether to omit the old users and roles
-     * @param paused whether it moves no messages until the restore is accepted
      * @param directories the data directories by member name
      */
     public record NewCluster(
@@ -56,7 +55,6 @@ public final class RestoreTool {
             boolean mayKeepName,
             boolean keepOwn,
             boolean resetAccess,
-            boolean paused,
             Map<String, Path> directories) {
         List<String> words(List<String> before, String source) {
             List<String> words = new ArrayList<>(before);
@@ -67,9 +65,6 @@ public final class RestoreTool {
                     Long.toString(revisionsForward),
                     mayKeepName ? "same" : "other",
                     keepOwn ? "keep" : "refuse"));
-            if (paused) {
-                words.add("--paused");
-            }
             directories.forEach((member, directory) -> words.add(member + "=" + directory));
             return words;
         }

@@ -245,6 +245,9 @@ class SetRunIT {
                 .clusterId(cluster.clusterId())
                 .inPlaceOf(cluster)
                 .restoredFrom(backup)));
+        try (KvClient operator = Clients.open(cluster.endpoints(), "operator")) {
+            operator.admin().acceptRestore();
+        }
     }
 
     /** Ends early if a reader has found a violation. */

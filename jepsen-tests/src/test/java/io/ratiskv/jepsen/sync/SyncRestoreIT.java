@@ -173,6 +173,7 @@ class SyncRestoreIT {
                 .inPlaceOf(cluster)
                 .restoredFrom(backup)));
         db = closeLater(Clients.open(cluster.endpoints(), "restored"));
+        db.admin().acceptRestore();
 
         assertQueueEndsAs(List.of(EARLY, FRESH));
         assertCopiesEndAs(Map.of(1L, 11L, 3L, 30L), Map.of(1L, 100L, 2L, 200L));

@@ -44,9 +44,15 @@ final class RestorableStore implements AutoCloseable {
         return file;
     }
 
-    void restore(Path backup, String... options) throws IOException, InterruptedException {
+    /** Also accepts the restore. */
+    void restore(Path backup) throws IOException, InterruptedException {
+        restorePaused(backup);
+        db.admin().acceptRestore();
+    }
+
+    void restorePaused(Path backup) throws IOException, InterruptedException {
         db.close();
-        member.restore(backup, options);
+        member.restore(backup);
         connect();
     }
 

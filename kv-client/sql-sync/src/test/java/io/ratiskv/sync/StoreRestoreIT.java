@@ -364,7 +364,7 @@ final class StoreRestoreIT {
         RestorePause pause = new RestorePause(db(), "orders");
         pause.requireRunning("nothing is sent");
 
-        store.restore(early, "--paused");
+        store.restorePaused(early);
         assertThatThrownBy(() -> db().txn(Txn.of(pause.fence(), Message.to(QUEUE))))
                 .isInstanceOf(CompactedException.class);
         assertThat(relay(table).blocked()).contains("is paused");
@@ -375,7 +375,7 @@ final class StoreRestoreIT {
         assertThat(follower.get().blocked()).contains("is paused");
         assertThat(shop.count("copy")).isOne();
 
-        store.restore(late, "--paused");
+        store.restorePaused(late);
         assertThat(running.blocked()).contains("is paused");
         assertThat(notes()).isEmpty();
         db().admin().acceptRestore();

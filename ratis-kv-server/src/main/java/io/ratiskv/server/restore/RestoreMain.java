@@ -36,7 +36,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <pre>
  * verify FILE WORK-DIRECTORY
- * restore FILE CLUSTER REVISIONS-FORWARD same|other keep|refuse [--paused] MEMBER=DIRECTORY…
+ * restore FILE CLUSTER REVISIONS-FORWARD same|other keep|refuse MEMBER=DIRECTORY…
  * restore-reset-access … the same, without the users and roles of the backup
  * from-archive restore… with the old cluster's name in place of FILE
  * from-standby restore… the same, for one member
@@ -161,15 +161,11 @@ public final class RestoreMain {
     private void restore(String source, String[] args) throws IOException, RestoreRefused {
         String clusterId = args[2];
         List<NewMemberDisk> disks = new ArrayList<>();
-        Set<Option> options = EnumSet.noneOf(Option.class);
+        Set<Option> options = EnumSet.of(Option.PAUSED);
         if (args[0].equals(RESET_ACCESS)) {
             options.add(Option.RESET_ACCESS);
         }
         for (String word : List.of(args).subList(RESTORE_WORDS_MIN - 1, args.length)) {
-            if (word.equals("--paused")) {
-                options.add(Option.PAUSED);
-                continue;
-            }
             int equals = word.indexOf('=');
             disks.add(new NewMemberDisk(
                     Path.of(word.substring(equals + 1)),

@@ -7,6 +7,7 @@ import io.ratiskv.server.KvServer;
 import io.ratiskv.server.ServerParts;
 import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.restore.RestoreMain;
+import io.ratiskv.server.restore.UnpausedRestore;
 import io.ratiskv.server.runtime.FatalFaultHandler;
 import io.ratiskv.testing.FreePorts;
 import java.io.ByteArrayOutputStream;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.apache.ratis.util.ExitUtils;
@@ -136,12 +138,18 @@ public final class EmbeddedMember implements AutoCloseable {
         start();
     }
 
-    /** Restarts the member from a backup, under the same cluster ID. The options are those of {@link RestoreMain}. */
-    public void restore(Path backup, String... options) throws IOException, InterruptedException {
+    /** Like {@link #restore}, but as release 0.8 did it by default. */
+    public void restoreUnpaused(Path backup) throws IOException, InterruptedException {
+        stopAndReplaceDisk();
+        UnpausedRestore.of(backup, dataDirectory(), Objects.requireNonNull(settings.get("--cluster.id")), id());
+        start();
+    }
+
+    /** Restarts the member from a backup, under the same cluster ID. It is paused until the restore is accepted. */
+    public void restore(Path backup) throws IOException, InterruptedException {
         stopAndReplaceDisk();
         List<String> words = new ArrayList<>(
                 List.of("restore", backup.toString(), settings.get("--cluster.id"), "1000000000", "same", "refuse"));
-        words.addAll(List.of(options));
         words.add(id() + "=" + dataDirectory());
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         try {

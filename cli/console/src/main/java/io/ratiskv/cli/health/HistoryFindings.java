@@ -40,7 +40,7 @@ public final class HistoryFindings {
                 .flatMap(status -> unacceptedRestore(status.history().acceptance()));
     }
 
-    /** Without the pause, it is only a note, so that the exit code of doctor does not fail a script that restores. */
+    /** A restore of release 0.8 may lack the pause. It is then only a note, because the cluster runs normally. */
     private static Optional<Finding> unacceptedRestore(History.Acceptance acceptance) {
         String advice = "check what 'kvctl restore report' lists, then run 'kvctl restore accept'";
         return switch (acceptance) {

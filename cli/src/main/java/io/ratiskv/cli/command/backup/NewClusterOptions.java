@@ -11,6 +11,10 @@ import picocli.CommandLine.Option;
 
 /** The options that describe the cluster that a restore or a promotion creates. */
 final class NewClusterOptions {
+    static final String PAUSE =
+            "Until 'kvctl restore accept', the new cluster delivers no messages, and outboxes, links"
+                    + " and the bridge send it none. Reads and writes are served.";
+
     /** More revisions than a cluster can create in a day at full speed. */
     private static final long REVISIONS_FORWARD = 1_000_000_000;
 
@@ -46,10 +50,9 @@ final class NewClusterOptions {
                     + " until access control is set up again.")
     private boolean resetAccess;
 
-    @Option(
-            names = "--paused",
-            description = "Until 'kvctl restore accept', the new cluster delivers no messages, and outboxes, links and"
-                    + " the bridge send it none. Reads and writes are served.")
+    /** Has no effect, because every restore is paused. */
+    @Option(names = "--paused", hidden = true)
+    @SuppressWarnings("unused") // picocli needs a field
     private boolean paused;
 
     @Option(
@@ -79,8 +82,7 @@ final class NewClusterOptions {
     }
 
     RestoreTool.NewCluster in(String name, Map<String, Path> directories) {
-        return new RestoreTool.NewCluster(
-                name, revisionsForward, sameClusterId, keepOwn, resetAccess, paused, directories);
+        return new RestoreTool.NewCluster(name, revisionsForward, sameClusterId, keepOwn, resetAccess, directories);
     }
 
     RestoreTool.NewCluster oneMemberIn(Path directory) {

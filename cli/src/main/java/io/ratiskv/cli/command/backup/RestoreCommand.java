@@ -123,8 +123,8 @@ public final class RestoreCommand extends CommandGroup {
     @Command(
             name = "accept",
             description = {
-                "Records that the effects of the latest restore have been checked. A cluster that was restored with"
-                        + " --paused starts to deliver messages; that cannot be undone.",
+                "Records that the effects of the latest restore have been checked. The paused cluster starts to"
+                        + " deliver messages; that cannot be undone.",
                 "It needs the permission 'operate', and can be repeated."
             },
             footer = "  kvctl restore accept")

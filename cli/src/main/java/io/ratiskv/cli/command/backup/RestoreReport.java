@@ -68,7 +68,7 @@ final class RestoreReport {
                                 Units.time(took),
                                 ending));
         session.console()
-                .note("once the cluster runs, 'kvctl restore report' shows what to check"
-                        + (cluster.paused() ? ". It delivers no messages until 'kvctl restore accept'" : ""));
+                .note("the cluster is paused, and delivers no messages. Once it runs, check what 'kvctl restore report'"
+                        + " lists, and then run 'kvctl restore accept'");
     }
 }

@@ -37,13 +37,15 @@ import picocli.CommandLine.Parameters;
                     + " once for each member in cluster.peers with the same source and options.",
             "Keys, values and leases are restored. Revisions jump far ahead, all revision history counts as"
                     + " compacted, and sessions are discarded, so that existing clients, watches and near"
-                    + " caches detect the restore."
+                    + " caches detect the restore.",
+            NewClusterOptions.PAUSE
         },
         footer = {
             "  kvctl snapshot restore monday.backup --dir ./restored --nodes 5",
             "  kvctl up --dir ./restored",
-            "  kvctl snapshot restore FILE --data-dir /data --member n1 --new-cluster-id orders-2 --paused",
-            "  kvctl snapshot restore s3://backups/shop --to 2026-03-02T14:05:00Z --dir ./restored"
+            "  kvctl snapshot restore FILE --data-dir /data --member n1 --new-cluster-id orders-2",
+            "  kvctl snapshot restore s3://backups/shop --to 2026-03-02T14:05:00Z --dir ./restored",
+            "  kvctl restore accept"
         })
 final class SnapshotRestoreCommand extends SessionCommand {
     @Parameters(

@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Makes a backup from the data directory of one member, when a majority of the members is lost for good, or"
                     + " when no member can apply a log entry. The member may be running or stopped, and its directory is"
-                    + " not changed. 'snapshot restore' then creates a new cluster.",
+                    + " not changed. 'snapshot restore' then creates a new cluster, which is paused until"
+                    + " 'kvctl restore accept'.",
             "Without FILE, only shows where the member's log ends. Of several survivors, choose the one with the highest"
                     + " term, and among those the highest index.",
             "Exits with 1 if the backup was made, but damage has cost entries that the member had."

@@ -35,10 +35,11 @@ import picocli.CommandLine.Parameters;
                     + " and applies the rest of it. The seal stops the old site's archiver, and makes all standbys end at the"
                     + " same entry, so that they can form one cluster.",
             "It does not stop the old cluster. Make sure first that its clients can no longer write to it.",
-            "A standby with a delay is promoted only to an explicit point, or with --to-end."
+            "A standby with a delay is promoted only to an explicit point, or with --to-end.",
+            NewClusterOptions.PAUSE
         },
         footer = {
-            "  kvctl standby promote --data-dir /data --member n1 --new-cluster-id shop-2 --paused",
+            "  kvctl standby promote --data-dir /data --member n1 --new-cluster-id shop-2",
             "  kvctl standby promote --data-dir /data --member n1 --new-cluster-id shop-2 --to '2026-03-02 14:05'"
         })
 final class StandbyPromoteCommand extends SessionCommand {

@@ -126,7 +126,7 @@ final class StoreProcedures {
             List<String> command = new ArrayList<>(List.of("snapshot", "restore"));
             command.addAll(source);
             command.addAll(List.of("--data-dir", member.data().toString(), "--member", member.name()));
-            command.addAll(List.of("--new-cluster-id", cluster.id(), "--paused"));
+            command.addAll(List.of("--new-cluster-id", cluster.id()));
             cluster.kvctl().run(command.toArray(String[]::new));
         }
         cluster.startMembers();

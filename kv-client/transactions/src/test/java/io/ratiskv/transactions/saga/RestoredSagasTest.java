@@ -114,7 +114,7 @@ final class RestoredSagasTest {
             assertThat(sagas.await("shipped", TIMEOUT).phase()).isEqualTo(Phase.DONE);
             await().until(() -> db.get("slow/first").isPresent());
             Set<String> origins = originsOfTwoPoints(db);
-            store.restore(directory.resolve("backup"));
+            store.restoreUnpaused(directory.resolve("backup"));
             await().ignoreExceptions().until(() -> sagas.census().restored() == 4);
             restored.countDown();
 
