@@ -132,8 +132,8 @@ gateway-plain: {{ .Values.gateway.plaintextPort }}
 {{- end }}
 
 {{/*
-Identifies a recovery, so that the hooks can tell a repeated one from a new one. The value paused has no other effect, but
-pods of chart 0.8 have it in their identification.
+Identifies a recovery, so that the hooks can tell a repeated one from a new one. The value paused has no other effect,
+but pods of chart 0.8 have it in their identification.
 */}}
 {{- define "ratis-kv.recovery" -}}
 {{- with .Values.recovery -}}

@@ -75,7 +75,7 @@ public final class BackupDirectory implements Closeable {
 
     /**
      * Creates the directory if it is missing, and locks it until {@link #close}. Without the lock, a second process
-     * could delete or rename an unverified backup. Call it before each backup, because a mount can replace the directory.
+     * could delete or rename an unverified backup. Call it before each backup, because a mount can hide the lock.
      *
      * @throws IOException if another process is using the directory
      */
@@ -244,7 +244,7 @@ public final class BackupDirectory implements Closeable {
         return deleted;
     }
 
-    /** The clusters from which the source was restored, except those that have been backed up since, and so still run. */
+    /** The clusters from which the source was restored, except those that have been backed up since. */
     private static Set<String> endedClusters(List<Stored> all, Source source) {
         Set<String> ended = new HashSet<>();
         for (History.Gap gap : source.history().gaps()) {

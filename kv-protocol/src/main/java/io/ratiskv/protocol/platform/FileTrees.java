@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class FileTrees {
     private FileTrees() {}
 
-    /** Returns the attributes with which only its owner can access a new directory, where the file system has owners. */
+    /** Returns the attributes with which only its owner can access a new directory, if the file system has them. */
     public static FileAttribute<?>[] ownerOnly(Path directory) {
         return directory.getFileSystem().supportedFileAttributeViews().contains("posix")
                 ? new FileAttribute<?>[] {

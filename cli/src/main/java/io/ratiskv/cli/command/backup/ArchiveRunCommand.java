@@ -29,8 +29,8 @@ import picocli.CommandLine.Parameters;
             "Copies the committed log to an archive as it grows, adds a base copy of the store when one is due, and deletes"
                     + " what is older than --keep. Writes never wait for it.",
             "It reads the archive back, reports missing and damaged objects, and adds a base that does not need them.",
-            "Runs until interrupted, and retries failures. Several archivers may write the same archive. It refuses a TARGET"
-                    + " that has lost its archive, as when it is not mounted."
+            "Runs until interrupted, and retries failures. Several archivers may write the same archive. It refuses"
+                    + " a TARGET that has lost its archive, as when it is not mounted."
         },
         footer = {
             "  kvctl archive run /mnt/backups/shop",

@@ -35,8 +35,8 @@ final class DirectoryPrivacy {
     }
 
     /**
-     * Protects the entries of a directory that this process does not own, such as the root of a volume. Ratis and RocksDB
-     * create theirs with the process's umask, so that is changed too.
+     * Protects the entries of a directory that this process does not own, such as the root of a volume. Ratis and
+     * RocksDB create theirs with the process's umask, so that is changed too.
      */
     static void enforceBelow(Path root) throws IOException {
         umask(umask(0077) | OTHERS);
