@@ -3,12 +3,14 @@ package io.ratiskv.client;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.ratiskv.client.internal.local.DeletedKeys;
+import io.ratiskv.client.internal.local.EmptyPrefix;
 import io.ratiskv.client.internal.local.ManyReads;
 import io.ratiskv.client.internal.local.OverlappingAdds;
 import io.ratiskv.client.internal.local.SnapshotReads;
 import io.ratiskv.client.internal.local.SnapshotReads.Fetch;
 import io.ratiskv.client.internal.local.StartedReads;
 import io.ratiskv.client.internal.support.Locks;
+import io.ratiskv.client.internal.support.TransactionThread;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,7 +50,7 @@ public abstract class AbstractTransaction implements Transaction {
     private final ReentrantLock lock = new ReentrantLock();
 
     @SuppressWarnings("this-escape") // it is first called by a read
-    private final SnapshotReads snapshot = new SnapshotReads(this::readStoreTogether);
+    private final SnapshotReads snapshot = new SnapshotReads(ranges -> TransactionThread.outside(() -> readStoreTogether(ranges)));
 
     private final StartedReads started = new StartedReads(snapshot);
 
@@ -62,14 +64,14 @@ public abstract class AbstractTransaction implements Transaction {
     protected abstract List<RangeResult> readStoreTogether(List<Range> ranges);
 
     /**
-     * Waits for the started reads and their callbacks, and returns false on a timeout or an interrupt. Throws the
+     * Waits for the started reads and all their stages, and returns false on a timeout or an interrupt. Throws the
      * exception of one that the application has neither joined nor handled. A subclass calls this before it commits.
      */
     protected final boolean awaitStartedReads(Duration timeout) {
         return awaitStartedReads(timeout, null);
     }
 
-    /** Like {@link #awaitStartedReads(Duration)}, for a body whose result may be a stage of a started read. */
+    /** Like {@link #awaitStartedReads(Duration)}, and also waits for the body's result if it is a future. */
     protected final boolean awaitStartedReads(Duration timeout, @Nullable Object result) {
         return started.finish(timeout, result);
     }
@@ -199,6 +201,7 @@ public abstract class AbstractTransaction implements Transaction {
 
     @Override
     public void deleteRange(KeyRange keys) {
+        EmptyPrefix.refuse(keys, "delete.prefix", "delete");
         if (!keys.contains(keys.start())) {
             throw new InvalidArgumentException(
                     "range.end", "the end " + keys.end() + " is not after the start " + keys.start());
@@ -303,7 +306,7 @@ public abstract class AbstractTransaction implements Transaction {
         NavigableMap<Bytes, Op> own = new TreeMap<>(within(writes, range.keys()));
         // Each buffered delete may hide one of the entries, so read that many more.
         long limit = range.limit() + Math.min(own.size(), Long.MAX_VALUE - range.limit());
-        Range request = range.atRevision(0).limit(range.limit() == 0 ? 0 : limit);
+        Range request = (range.limit() == 0 ? range : range.limit(limit)).atRevision(0);
         List<KeyRange> parts = new ArrayList<>(deleted.remainderOf(range.keys()));
         if (range.order().descending()) {
             Collections.reverse(parts);
@@ -367,8 +370,8 @@ public abstract class AbstractTransaction implements Transaction {
     }
 
     private void requireSupported(Range range) {
-        Range plain = Range.of(range.keys())
-                .limit(range.limit())
+        Range all = Range.of(range.keys());
+        Range plain = (range.limit() == 0 ? all : all.limit(range.limit()))
                 .order(new Range.Order(Range.SortBy.KEY, range.order().descending()))
                 .atRevision(range.revision() == 0 ? 0 : snapshot.revision());
         if (!(range.keysOnly() ? plain.withKeysOnly() : plain).equals(range)) {

@@ -1,6 +1,5 @@
 package io.ratiskv.client;
 
-import io.ratiskv.client.internal.local.BodyResult;
 import io.ratiskv.client.internal.local.CompareAndSet;
 import io.ratiskv.client.internal.local.LabeledBody;
 import io.ratiskv.client.internal.local.ManyReads;
@@ -150,13 +149,12 @@ public interface AsyncKv {
 
     /** See {@link Kv#compareAndSetKeepingLease(Bytes, long, Bytes)}. */
     default CompletableFuture<CasResult> compareAndSetKeepingLease(Bytes key, long modRevision, Bytes value) {
-        return txn(CompareAndSet.byRevisionKeepingLease(key, modRevision, value))
-                .thenApply(CompareAndSet::result);
+        return compareAndSet(key, modRevision, value);
     }
 
     /** See {@link Kv#compareAndSetKeepingLease(Bytes, Bytes, Bytes)}. */
     default CompletableFuture<CasResult> compareAndSetKeepingLease(Bytes key, Bytes expected, Bytes value) {
-        return txn(CompareAndSet.byValueKeepingLease(key, expected, value)).thenApply(CompareAndSet::result);
+        return compareAndSet(key, expected, value);
     }
 
     /** See {@link Kv#compareAndSet(Bytes, Bytes, Bytes)}. */
@@ -180,8 +178,9 @@ public interface AsyncKv {
     }
 
     /**
-     * See {@link Kv#transact}. The body runs on the client's executor and may block. A deadline from
-     * {@link #withDeadline} includes the time in the client's queues; the client's default deadline does not.
+     * See {@link Kv#transact}. The body runs on the client's executor and may block, and the transaction keeps that
+     * thread while it waits for stages. A deadline from {@link #withDeadline} includes the time in the client's queues;
+     * the client's default deadline does not.
      */
     <T extends @Nullable Object> CompletableFuture<T> transact(TransactionBody<T> body);
 
@@ -191,11 +190,11 @@ public interface AsyncKv {
         return cancelling(running, running.thenAccept(done -> {}));
     }
 
-    /** See {@link Kv#transactAwaiting}. The transaction keeps a thread of the client's executor while it waits. */
+    /** Like {@link #transact}, for a body that returns a stage. The future completes with the value of that stage. */
     default <T extends @Nullable Object> CompletableFuture<T> transactAwaiting(
             TransactionBody<? extends CompletionStage<T>> body) {
-        CompletableFuture<BodyResult.Awaited<T>> running = transact(LabeledBody.<T>awaiting(body));
-        return cancelling(running, running.thenCompose(BodyResult.Awaited::future));
+        CompletableFuture<? extends CompletionStage<T>> running = transact(body);
+        return cancelling(running, running.<T>thenCompose(stage -> stage));
     }
 
     private static <T extends @Nullable Object> CompletableFuture<T> cancelling(

@@ -1,5 +1,7 @@
 package io.ratiskv.client;
 
+import io.ratiskv.client.internal.local.EmptyPrefix;
+
 import static java.util.Objects.requireNonNull;
 
 /**
@@ -11,6 +13,7 @@ public record Delete(KeyRange range, boolean wantsPrevious) implements Op {
 
     public Delete {
         requireNonNull(range, "range");
+        EmptyPrefix.refuse(range, "delete.prefix", "delete");
     }
 
     /** Returns a request to delete one key. */
@@ -28,7 +31,7 @@ public record Delete(KeyRange range, boolean wantsPrevious) implements Op {
         return of(KeyRange.key(key));
     }
 
-    /** Returns a request to delete all keys with this prefix. */
+    /** Returns a request to delete all keys with this prefix, which must not be empty. */
     public static Delete prefix(String prefix) {
         return of(KeyRange.prefix(prefix));
     }

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import io.ratiskv.client.internal.local.EmptyPrefix;
 import java.util.Optional;
 
 /**
@@ -49,6 +50,7 @@ public record Grant(Verb verb, Optional<KeyRange> range) {
                     "grant.range",
                     verb + (range.isPresent() ? " applies to the whole cluster and takes no range" : " needs a range"));
         }
+        range.ifPresent(keys -> EmptyPrefix.refuse(keys, "grant.range", "grant"));
     }
 
     /** Returns a grant on a range of keys, or of queue and topic names. */

@@ -1,5 +1,7 @@
 package io.ratiskv.client;
 
+import io.ratiskv.client.internal.local.EmptyPrefix;
+
 import static java.util.Objects.requireNonNull;
 
 /**
@@ -41,9 +43,12 @@ public record KeyRange(Bytes start, Bytes end) {
         return prefix(Bytes.of(prefix));
     }
 
-    /** Returns the range of keys that start with {@code prefix}, which is all keys if the prefix is empty. */
+    /**
+     * Returns the range of keys that start with {@code prefix}. With an empty prefix, it can be read and watched like
+     * {@link #all}, but a delete, a grant or a protection throws {@link InvalidArgumentException}.
+     */
     public static KeyRange prefix(Bytes prefix) {
-        return prefix.isEmpty() ? all() : new KeyRange(prefix, prefix.prefixEnd());
+        return prefix.isEmpty() ? new KeyRange(EmptyPrefix.BOUND, EmptyPrefix.BOUND) : new KeyRange(prefix, prefix.prefixEnd());
     }
 
     /** See {@link #between(Bytes, Bytes)}. */

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import io.ratiskv.client.internal.local.BodyResult;
 import io.ratiskv.client.internal.local.CompareAndSet;
 import io.ratiskv.client.internal.local.LabeledBody;
 import io.ratiskv.client.internal.local.ManyReads;
@@ -189,8 +190,7 @@ public interface Kv {
 
     /**
      * Writes {@code value} if the key's modification revision is {@code modRevision}, where 0 means that the key must
-     * not exist. The write detaches the key from its lease; to keep the lease, use
-     * {@link #compareAndSetKeepingLease(Bytes, long, Bytes)}.
+     * not exist. The key keeps its lease or expiry; to replace that, use {@link #txn}.
      */
     default CasResult compareAndSet(Bytes key, long modRevision, Bytes value) {
         return CompareAndSet.result(txn(CompareAndSet.byRevision(key, modRevision, value)));
@@ -206,20 +206,17 @@ public interface Kv {
         return compareAndSet(Bytes.of(key), modRevision, Bytes.of(value));
     }
 
-    /** Like {@link #compareAndSet(Bytes, long, Bytes)} for an existing key, but the key stays attached to its lease. */
+    /** The same as {@link #compareAndSet(Bytes, long, Bytes)}. */
     default CasResult compareAndSetKeepingLease(Bytes key, long modRevision, Bytes value) {
-        return CompareAndSet.result(txn(CompareAndSet.byRevisionKeepingLease(key, modRevision, value)));
+        return compareAndSet(key, modRevision, value);
     }
 
-    /** Like {@link #compareAndSet(Bytes, Bytes, Bytes)}, but the key stays attached to its lease. */
+    /** The same as {@link #compareAndSet(Bytes, Bytes, Bytes)}. */
     default CasResult compareAndSetKeepingLease(Bytes key, Bytes expected, Bytes value) {
-        return CompareAndSet.result(txn(CompareAndSet.byValueKeepingLease(key, expected, value)));
+        return compareAndSet(key, expected, value);
     }
 
-    /**
-     * Writes {@code value} if the key's current value is {@code expected}. The write detaches the key from its lease;
-     * to keep the lease, use {@link #compareAndSetKeepingLease(Bytes, Bytes, Bytes)}.
-     */
+    /** Writes {@code value} if the key's current value is {@code expected}. The key keeps its lease or expiry. */
     default CasResult compareAndSet(Bytes key, Bytes expected, Bytes value) {
         return CompareAndSet.result(txn(CompareAndSet.byValue(key, expected, value)));
     }
@@ -256,8 +253,15 @@ public interface Kv {
      * <p>After a conflict the body runs again, until the deadline, which covers all attempts together. Transactions
      * that conflict take turns, also across clients. If the body throws, the exception propagates unchanged and nothing
      * is written. Nor is anything written if the body returns after the deadline, returns a future that has failed, or
-     * is interrupted while it runs. For a body that returns a future, use {@link #transactAwaiting}.
+     * is interrupted while it runs.
      *
+     * <p>The commit waits for a future that the body returns, and for all stages of the transaction's reads, on
+     * whichever executor they run. The body must make its calls through the {@link Transaction}, and bind a typed view
+     * with {@link TypedKv#in}. Recipes, a near cache and other clients can be used, but take no part.
+     *
+     * @throws IllegalStateException if the body reads keys, writes or starts a transaction through this client or one
+     *     of its views; that call has no effect
+     * @throws UnavailableException if a stage is unfinished at the deadline
      * @throws ConflictException if the last attempt before the deadline also had a conflict; the exception names the
      *     key
      */
@@ -271,15 +275,17 @@ public interface Kv {
     }
 
     /**
-     * Like {@link #transact}, for a body whose work continues in the stage that it returns. The commit waits for that
-     * stage and for all stages of the transaction's reads, on whichever executor they run. If the stage fails, nothing
-     * is written and its exception is thrown; a checked one or an error is wrapped in a {@code CompletionException}.
+     * Like {@link #transact}, for a body that returns a stage. If the stage fails, its exception is thrown; a checked
+     * one or an error is wrapped in a {@code CompletionException}.
      *
      * @return the value of the stage
-     * @throws UnavailableException if a stage is unfinished at the deadline
      */
     default <T extends @Nullable Object> T transactAwaiting(TransactionBody<? extends CompletionStage<T>> body) {
-        return transact(LabeledBody.<T>awaiting(body)).future().join();
+        CompletionStage<T> stage = transact(body);
+        BodyResult.failure(stage).ifPresent(failure -> {
+            throw BodyResult.unchecked(failure);
+        });
+        return stage.toCompletableFuture().join();
     }
 
     /** Like {@link #transact}, but also returns the revision of the commit and the number of attempts. */

@@ -71,11 +71,11 @@ public record Put(
     }
 
     /**
-     * Returns a put that rewrites the key with its current value. The key gets a new revision and version, and may be
-     * attached to another lease or get another time to live.
+     * Returns a put that rewrites the key with its current value. The key gets a new revision and version. It keeps
+     * its lease or expiry, unless {@link #withLease} or {@link #withTtl} replaces that.
      */
     public static Put touch(Bytes key) {
-        return new Put(key, Bytes.EMPTY, 0, false, true, false);
+        return new Put(key, Bytes.EMPTY, 0, false, true, true);
     }
 
     /** Includes the key's previous state in the result. */
@@ -85,7 +85,7 @@ public record Put(
 
     /** Attaches the key to a lease, so that it is deleted when the lease ends. */
     public Put withLease(long newLease) {
-        return new Put(key, value, newLease, wantsPrevious, keepsValue, keepsLease, ttl);
+        return new Put(key, value, newLease, wantsPrevious, keepsValue, keepsLease && !keepsValue, ttl);
     }
 
     /**
@@ -94,10 +94,11 @@ public record Put(
      * deleted.
      *
      * @param newTtl from 1 ms to {@link #TTL_MAX}
-     * @throws InvalidArgumentException if it is out of range, or if this put has or keeps a lease
+     * @throws InvalidArgumentException if it is out of range, if this put has a lease, or if it writes a value
+     *     and keeps the lease
      */
     public Put withTtl(Duration newTtl) {
-        return new Put(key, value, lease, wantsPrevious, keepsValue, keepsLease, Optional.of(newTtl));
+        return new Put(key, value, lease, wantsPrevious, keepsValue, keepsLease && !keepsValue, Optional.of(newTtl));
     }
 
     /** Keeps the key's current lease or expiry. The key must exist. */

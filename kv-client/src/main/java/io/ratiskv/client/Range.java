@@ -157,8 +157,16 @@ public record Range(
         return over(keys.below(key));
     }
 
-    /** Sets the maximum number of keys to return; 0 for no limit. */
+    /**
+     * Sets the maximum number of keys to return. By default there is no limit.
+     *
+     * @throws InvalidArgumentException if it is less than 1
+     */
     public Range limit(long newLimit) {
+        if (newLimit < 1) {
+            throw new InvalidArgumentException(
+                    "range.limit", "must be at least 1, is " + newLimit + "; to read all keys, omit the limit");
+        }
         return with(draft -> draft.limit = newLimit);
     }
 

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
  * One attempt of a {@link Kv#transact} body. The first read fixes the revision that all reads see. Writes are buffered
  * until the body returns, and are visible to the transaction's own reads.
  *
- * <p>A transaction is thread-safe: each call takes effect atomically. Its threads are not isolated from each other, and
- * the body must wait for them, because the transaction cannot be used after the body has returned.
+ * <p>A transaction is thread-safe: each call takes effect atomically. Its threads are not isolated from each other. The
+ * body must wait for them, or return a future that does, because the transaction cannot be used after its commit.
  */
 public interface Transaction {
     /**
@@ -52,8 +52,9 @@ public interface Transaction {
      * millisecond.
      *
      * <p>Callbacks run on a thread that waits for a read or on a background thread, <b>possibly at the same time</b>,
-     * and may block or use the transaction. The commit waits for all started reads, which can conflict like any other.
-     * An exception of a stage that is neither joined nor handled by a later stage fails the transaction.
+     * and may block or use the transaction. Started reads can conflict like any other. The commit waits for them and
+     * for all their stages. An exception of a stage that is neither joined nor handled by a later stage fails the
+     * transaction.
      */
     CompletableFuture<Optional<KeyValue>> getAsync(Bytes key);
 

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * A view of a {@link Kv} that uses the application's types for keys and values. It is immutable and thread-safe if its
  * codecs are.
  *
- * <p>Each call is a separate commit, even in the body of a transaction. Use {@link #in} there.
+ * <p>Each call is a separate commit, and so is refused in the body of {@link Kv#transact}. Use {@link #in} there.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values
@@ -39,7 +39,8 @@ public final class TypedKv<K, V> {
 
     /**
      * Returns a view that stores its keys under a prefix, which follows that of this view. Its keys, ranges and cursors
-     * omit the prefix, so {@link Range#all} selects the whole view. End the prefix with a separator.
+     * omit the prefix, so {@link Range#all} selects the whole view. End the prefix with a separator. If it is
+     * empty, the whole view cannot be deleted.
      */
     public TypedKv<K, V> withPrefix(String prefix) {
         return new TypedKv<>(kv, mapping.withPrefix(Bytes.of(prefix)));
@@ -67,7 +68,7 @@ public final class TypedKv<K, V> {
     /**
      * Atomically replaces a key's value, in a {@linkplain Kv#transact transaction}. The key keeps its lease or expiry.
      *
-     * @param change runs again after a conflict, and must not return null
+     * @param change runs again after a conflict, and must neither return null nor call the client
      * @return the new value; empty if the key does not exist, in which case nothing is written
      */
     public Optional<V> update(K key, UnaryOperator<V> change) {
@@ -111,6 +112,7 @@ public final class TypedKv<K, V> {
 
     /**
      * Writes {@code value} if the key's modification revision is {@code modRevision}, and returns whether it did so.
+     * The key keeps its lease or expiry, unless the view has a {@linkplain #withTtl time to live}.
      */
     public boolean compareAndSet(K key, long modRevision, V value) {
         Put put = mapping.put(key, value);

@@ -141,7 +141,7 @@ public final class TypedTransaction<K, V> {
 
     /** Deletes a range, without reading it; see {@link Transaction#deleteRange}. */
     public void deleteRange(KeyRange keys) {
-        tx.deleteRange(mapping.stored(keys));
+        tx.deleteRange(mapping.deleted(keys));
     }
 
     /** Returns the entries of a range; see {@link Transaction#scan}. */

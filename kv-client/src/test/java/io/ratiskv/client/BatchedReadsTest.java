@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.elsewhere;
 import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -172,7 +173,7 @@ class BatchedReadsTest {
         AtomicInteger runs = new AtomicInteger();
         db.transactWithoutResult(tx -> {
             keys.subList(0, runs.incrementAndGet() == 1 ? 5 : 4).forEach(tx::get);
-            db.put("k/4", "changed");
+            elsewhere(() -> db.put("k/4", "changed"));
             tx.put("done", "");
         });
         assertThat(runs).hasValue(2);
@@ -186,7 +187,7 @@ class BatchedReadsTest {
         db.transactWithoutResult(tx -> started.add(tx.getAsync("a").thenAccept(found -> {
             String value = found.orElseThrow().valueText();
             if (value.equals("1")) {
-                db.put("a", "2");
+elsewhere(() -> db.put("a", "2"));
             }
             tx.put("copy", value);
         })));

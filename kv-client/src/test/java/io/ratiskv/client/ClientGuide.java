@@ -116,8 +116,9 @@ final class ClientGuide {
         return greeting;
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // the transaction has waited for it
     static void chain(KvClient db, CompletableFuture<Long> exchangeRate) {
-        db.transactAwaiting(tx -> tx.getAsync("prices/pears")
+        db.transact(tx -> tx.getAsync("prices/pears")
                 .thenCombine(exchangeRate, (price, rate) -> price.orElseThrow().valueText() + " at " + rate)
                 .thenAccept(offer -> tx.put("offers/pears", offer)));
     }

@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -75,6 +77,21 @@ class MessageHandlerTest extends QueueFixture {
 
         assertThat(started).hasSize(1);
         assertThat(db.getAll(List.of("old/1", "new/1"))).containsOnlyKeys("new/1");
+    }
+
+    @Test
+    void a_handler_may_call_the_client_and_its_commit_waits_for_a_stage_on_another_executor() {
+        send("a");
+        Executor slow = CompletableFuture.delayedExecutor(30, TimeUnit.MILLISECONDS);
+        List<CompletableFuture<?>> started = new CopyOnWriteArrayList<>();
+        queues.consume(Consume.from("jobs"), (message, tx) -> {
+            db.put("direct", "1");
+            started.add(tx.getAsync("a").thenRunAsync(() -> tx.put("late", "1"), slow));
+        });
+        awaitEmpty();
+
+        assertThat(started).hasSize(1);
+        assertThat(db.getAll(List.of("direct", "late"))).hasSize(2);
     }
 
     @Test

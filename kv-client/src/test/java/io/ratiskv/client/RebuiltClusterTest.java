@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.elsewhere;
 import static io.ratiskv.client.TestClients.untimed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -158,7 +159,7 @@ class RebuiltClusterTest extends HistoryFixture {
             seen.add(tx.get("k").orElseThrow().valueText());
             if (seen.size() == 1) {
                 rebuild(next);
-                db.get("k");
+elsewhere(() -> db.get("k"));
             }
             tx.put("copy", seen.get(seen.size() - 1));
             return true;

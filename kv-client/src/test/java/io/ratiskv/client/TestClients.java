@@ -7,6 +7,7 @@ import io.ratiskv.client.internal.BlockingKvClient;
 import io.ratiskv.client.internal.connection.ConnectedCluster;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Creates clients of fake members whose behavior does not depend on the speed of the machine. */
@@ -43,5 +44,10 @@ public final class TestClients {
         return BlockingKvClient.over(
                 settings,
                 new ConnectedCluster(settings, InetAddress::getAllByName, UntimedCluster.TIMEOUT, name -> time));
+    }
+
+    /** Makes a call that competes with the current thread's transaction, and waits for it. */
+    public static void elsewhere(Runnable call) {
+        CompletableFuture.runAsync(call, Thread::startVirtualThread).join();
     }
 }

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.elsewhere;
 import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -61,14 +62,28 @@ class TransactTest {
         assertThat(member.seen(BodyCase.COMMIT).get(0).getCommit().getWritesList())
                 .extracting(write -> write.getPut().getIgnoreLease())
                 .containsExactly(true, false);
-        db.compareAndSetKeepingLease(Bytes.of("a"), Bytes.of("2"), Bytes.of("3"));
-        assertThat(member.seen(BodyCase.TXN)
-                        .get(0)
-                        .getTxn()
-                        .getSuccess(0)
-                        .getPut()
-                        .getIgnoreLease())
-                .isTrue();
+    }
+
+    @Test
+    void compare_and_set_keeps_the_lease_or_expiry_of_an_existing_key() {
+        long created = db.putIfAbsent("a", "1").revision();
+        db.compareAndSet("a", created, "2");
+        db.compareAndSet("a", "2", "3");
+        long swapped = db.async().compareAndSet("a", "3", "4").join().revision();
+        assertThat(db.view(Codec.TEXT, Codec.TEXT).compareAndSet("a", swapped, "5")).isTrue();
+
+        assertThat(member.seen(BodyCase.TXN))
+                .extracting(request -> request.getTxn().getSuccess(0).getPut().getIgnoreLease())
+                .containsExactly(false, true, true, true, true);
+    }
+
+    @Test
+    void a_touch_keeps_the_lease_or_expiry_unless_it_states_another() {
+        Put touch = Put.touch(Bytes.of("a"));
+
+        assertThat(List.of(touch, touch.withTtl(TIMEOUT), touch.withLease(7)))
+                .extracting(Put::keepsLease)
+                .containsExactly(true, false, false);
     }
 
     @Test
@@ -88,7 +103,7 @@ class TransactTest {
         Committed<Integer> committed = db.transactReporting(tx -> {
             int n = increment(tx);
             if (runs.incrementAndGet() == 1) {
-                db.put("n", "10");
+                elsewhere(() -> db.put("n", "10"));
             }
             return n;
         });
@@ -103,7 +118,7 @@ class TransactTest {
         int count = db.transact(tx -> {
             int found = tx.range(Range.prefix("seat/")).entries().size();
             if (runs.incrementAndGet() == 1) {
-                db.put("seat/7", "taken");
+                elsewhere(() -> db.put("seat/7", "taken"));
             }
             tx.put("count", "" + found);
             return found;
@@ -209,7 +224,7 @@ class TransactTest {
                     work.accept(tx);
                     tx.put("written", "");
                     if (runs.incrementAndGet() == 1) {
-                        db.put(rivalKey, "1");
+                        elsewhere(() -> db.put(rivalKey, "1"));
                     }
                     return 0;
                 })
@@ -329,11 +344,11 @@ class TransactTest {
         assertThat(tx.writes()).containsExactly(Put.of("a", "2"));
 
         tx.delete(deleted);
-        tx.put(Put.touch(missing));
+        tx.put(Put.touch(missing).withTtl(TIMEOUT));
         for (Bytes key : List.of(deleted, missing)) {
             assertThatThrownBy(() -> tx.putKeepingLease(key, Bytes.of("2"))).isInstanceOf(KeyNotFoundException.class);
         }
-        assertThat(tx.writes()).containsExactly(Put.of("a", "2"), Delete.key(deleted), Put.touch(missing));
+        assertThat(tx.writes()).containsExactly(Put.of("a", "2"), Delete.key(deleted), Put.touch(missing).withTtl(TIMEOUT));
     }
 
     @Test
@@ -416,7 +431,7 @@ class TransactTest {
         db.put("b", "1");
         String seen = db.transact(tx -> {
             String a = tx.get("a").orElseThrow().valueText();
-            db.put("b", "2");
+elsewhere(() -> db.put("b", "2"));
             return a + tx.get("b").orElseThrow().valueText();
         });
         assertThat(seen).isEqualTo("11");

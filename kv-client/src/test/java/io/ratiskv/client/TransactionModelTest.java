@@ -111,7 +111,8 @@ class TransactionModelTest {
                 default -> {
                     int limit = random.nextInt(4);
                     boolean descending = random.nextBoolean();
-                    Range range = (descending ? Range.of(keys).descending() : Range.of(keys)).limit(limit);
+                    Range ordered = descending ? Range.of(keys).descending() : Range.of(keys);
+Range range = limit == 0 ? ordered : ordered.limit(limit);
                     List<String> all = text(descending ? part.descendingMap() : part);
                     reads.add(tx.rangeAsync(range).thenApply(found -> found.entries().stream()));
                     seen.add(limit == 0 ? all : all.stream().limit(limit).toList());

@@ -15,11 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A transaction commits all the work of its body, or none. */
@@ -59,33 +59,37 @@ class UnfinishedBodyTest {
     }
 
     @Test
-    void a_returned_stage_that_depends_on_the_commit_does_not_delay_it() {
-        CompletableFuture<String> afterCommit = new CompletableFuture<>();
-        assertThat(db.async().transact(tx -> {
-                    tx.add("n/a", 1);
-                    return tx.getAsync("b").thenCompose(found -> afterCommit);
-                }))
-                .succeedsWithin(TIMEOUT);
-        assertThat(numbers.get("a")).contains(1L);
+@SuppressWarnings("FutureReturnValueIgnored") // the transaction waits for these stages
+    void the_commit_waits_for_a_stage_of_a_read_that_the_body_does_not_return() {
+        db.transactWithoutResult(tx -> tx.getAsync("a")
+                .thenCombine(slowRate(), (found, rate) -> rate)
+                .thenAcceptAsync(rate -> tx.add("n/to", rate), SLOW));
+        assertThat(numbers.get("to")).contains(2L);
     }
 
-    @Tag("extended")
-    @Tag("real-time")
     @Test
-    void a_returned_stage_that_blocks_until_the_commit_does_not_fail_it() {
+@SuppressWarnings("FutureReturnValueIgnored") // the transaction waits for these stages
+    void the_commit_waits_for_any_returned_future_and_for_a_future_that_is_its_value() {
+        db.transact(tx -> slowRate().thenAccept(rate -> tx.add("n/stage", rate)));
+        db.transact(tx -> slowRate().thenApply(first -> slowRate().thenAccept(rate -> tx.add("n/nested", rate))));
+        db.transact(tx -> {
+            FutureTask<Boolean> task = new FutureTask<>(() -> tx.add("n/task", 2), true);
+            SLOW.execute(task);
+            return task;
+        });
+        assertThat(numbers.getAll(List.of("stage", "nested", "task")).values()).containsExactly(2L, 2L, 2L);
+    }
+
+    @Test
+    void a_stage_that_waits_for_the_commit_fails_the_transaction_at_the_deadline() {
         CompletableFuture<String> afterCommit = new CompletableFuture<>();
-        numbers.put("a", 0L);
-        try {
-            CompletableFuture<String> result = db.withDeadline(Duration.ofSeconds(4))
-                    .transact(tx -> {
-                        tx.add("n/a", 1);
-                        return tx.getAsync("b").thenApplyAsync(found -> afterCommit.join());
-                    });
-            assertThat(result).isNotDone();
-        } finally {
-            afterCommit.complete("");
-        }
-        assertThat(numbers.get("a")).contains(1L);
+        assertThatThrownBy(() -> db.withDeadline(Duration.ofMillis(50)).transact(tx -> {
+                    tx.add("n/a", 1);
+                    return afterCommit;
+                }))
+                .isInstanceOf(UnavailableException.class)
+                .hasMessageContaining("must not wait for the commit");
+        assertThat(member.seen(BodyCase.COMMIT)).isEmpty();
     }
 
     @Test
@@ -136,14 +140,13 @@ class UnfinishedBodyTest {
     }
 
     @Test
-    void a_later_failure_of_a_returned_stage_is_left_to_the_caller_if_nothing_was_written() {
+    void a_late_failure_of_a_stage_of_a_read_fails_the_transaction() {
         Thread caller = Thread.currentThread();
-        CompletableFuture<?> result = db.transact(tx -> tx.getAsync("a").thenRunAsync(() -> {
+        assertThatThrownBy(() -> db.transact(tx -> tx.getAsync("a").thenRunAsync(() -> {
             await().until(() -> Stream.of(caller.getStackTrace())
                     .anyMatch(frame -> frame.getMethodName().equals("awaitChange")));
             throw new IllegalStateException("no rate");
-        }));
-        assertThat(result).isCompletedExceptionally();
+        }))).hasMessage("no rate");
     }
 
     @Test

@@ -140,7 +140,7 @@ interface RangesContract extends ContractFixture {
         Range range = Range.prefix(prefix()).limit(4);
         RangeResult first = db().range(range);
         other().deleteRange(KeyRange.prefix(prefix()));
-        Range next = range.limit(0).after(first);
+        Range next = Range.prefix(prefix()).after(first);
         assertThat(names(other().range(next))).containsExactly("0004", "0005", "0006", "0007", "0008", "0009");
     }
 

@@ -252,6 +252,18 @@ class CacheIT {
     }
 
     @Test
+    void a_cache_works_in_a_store_transaction_of_its_client() {
+        Cache names = cache("in-transaction");
+
+        application.getBean(KvClient.class).transactWithoutResult(tx -> {
+            assertThat(names.putIfAbsent("a", "Ann")).isNull();
+            names.put("b", "Bob");
+            assertThat(names.get("a", String.class)).isEqualTo("Ann");
+            assertThat(names.get("b", String.class)).isEqualTo("Bob");
+        });
+    }
+
+    @Test
     void a_long_key_is_cached_but_a_key_with_identity_equality_is_not() {
         Catalogue catalogue = application.getBean(Catalogue.class);
         List<UUID> ids = Stream.generate(UUID::randomUUID).limit(1_000).toList();

@@ -10,6 +10,7 @@ import io.ratiskv.client.Leases;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
+import io.ratiskv.client.internal.support.TransactionThread;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -62,7 +63,7 @@ public final class KvLockProvider implements ExtensibleLockProvider {
         String key = prefix + configuration.getName();
         try {
             Optional<KeyValue> found =
-                    client.withConsistency(Consistency.LINEARIZABLE).get(key);
+                    TransactionThread.outside(() -> client.withConsistency(Consistency.LINEARIZABLE).get(key));
             if (found.isPresent() && isHeld(found.get())) {
                 return Optional.empty();
             }
@@ -86,10 +87,10 @@ public final class KvLockProvider implements ExtensibleLockProvider {
     private Optional<Claim> claim(String key, long revision, Duration duration) {
         Instant until = ClockProvider.now().plus(duration);
         boolean fitsLease = duration.compareTo(Leases.TTL_MIN) >= 0 && duration.compareTo(Leases.TTL_MAX) <= 0;
-        long lease = fitsLease ? client.leases().grantOnce(duration) : 0;
+        long lease = fitsLease ? TransactionThread.outside(() -> client.leases().grantOnce(duration)) : 0;
         boolean claimed = false;
         try {
-            TxnResult result = client.txn(Txn.when(Compare.modRevision(key).equalTo(revision))
+            TxnResult result = txn(Txn.when(Compare.modRevision(key).equalTo(revision))
                     .then(Put.of(key, until + " " + client.identity()).withLease(lease)));
             claimed = result.succeeded();
             return claimed ? Optional.of(new Claim(result.revision(), lease, until)) : Optional.empty();
@@ -101,10 +102,14 @@ public final class KvLockProvider implements ExtensibleLockProvider {
         }
     }
 
+    private TxnResult txn(Txn txn) {
+        return TransactionThread.outside(() -> client.txn(txn));
+    }
+
     /** In the background: the lease holds no lock that is in use, and expires by itself otherwise. */
     private void revoke(long lease) {
         if (lease != 0) {
-            client.async().leases().revoke(lease).whenComplete((deleted, failure) -> {
+            TransactionThread.outside(() -> client.async().leases().revoke(lease)).whenComplete((deleted, failure) -> {
                 if (failure != null) {
                     LOG.debug("Lease {} was not revoked and is left to expire", lease, failure);
                 }
@@ -129,7 +134,7 @@ public final class KvLockProvider implements ExtensibleLockProvider {
             boolean interrupted = Thread.interrupted();
             try {
                 boolean held = rest.compareTo(Duration.ZERO) <= 0
-                        ? client.txn(Txn.when(Compare.modRevision(key).equalTo(claim.revision()))
+                        ? txn(Txn.when(Compare.modRevision(key).equalTo(claim.revision()))
                                         .then(Delete.key(key)))
                                 .succeeded()
                         : claim(key, claim.revision(), rest).isPresent();

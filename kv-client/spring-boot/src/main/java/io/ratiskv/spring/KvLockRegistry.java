@@ -5,6 +5,7 @@ import io.ratiskv.client.Fence;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Range;
+import io.ratiskv.client.internal.support.TransactionThread;
 import io.ratiskv.client.recipes.FencedLock;
 import io.ratiskv.client.recipes.LockLostException;
 import java.time.Duration;
@@ -128,8 +129,8 @@ public final class KvLockRegistry implements LockRegistry<Lock> {
     private boolean isRevoked(FencedLock lock) {
         Range own = Range.key(lock.key()).withKeysOnly().consistency(Consistency.LINEARIZABLE);
         try {
-            return client.withDeadline(CONFIRMATION_TIMEOUT)
-                    .range(own)
+            return TransactionThread.outside(() -> client.withDeadline(CONFIRMATION_TIMEOUT)
+                    .range(own))
                     .entries()
                     .isEmpty();
         } catch (KvException failure) {

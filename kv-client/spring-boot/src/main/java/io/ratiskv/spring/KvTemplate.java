@@ -10,6 +10,7 @@ import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.Transaction;
 import io.ratiskv.client.TypedKv;
+import io.ratiskv.client.internal.support.TransactionThread;
 import io.ratiskv.spring.internal.support.CurrentTransaction;
 import io.ratiskv.spring.internal.support.Payloads;
 import java.lang.reflect.Type;
@@ -30,8 +31,9 @@ import org.springframework.core.ParameterizedTypeReference;
  * <p>Each call is a separate commit, with two exceptions: inside a global transaction ({@link KvTransactional}) it is
  * part of that transaction, and {@link #in} binds it to a store transaction. A write inside an ordinary
  * {@code @Transactional} method would survive its rollback, so it is refused with
- * {@link IllegalStateException}; see {@link #separately}. The methods throw the exceptions of {@link KvClient} and
- * {@link KvJson}. This class is thread-safe.
+ * {@link IllegalStateException}; see {@link #separately}. In the function of {@link KvClient#transact}, every call
+ * without {@link #in} is refused. The methods throw the exceptions of {@link KvClient} and {@link KvJson}. This class
+ * is thread-safe.
  */
 public class KvTemplate {
     private final KvClient client;
@@ -83,7 +85,10 @@ public class KvTemplate {
         Optional<? extends Transaction> current = writing("send");
         Message complete = addPositions.apply(Payloads.withBody(message, body, json));
         // After an outage at startup, a topic whose bindings are still missing would drop the message.
-        declareQueues.run();
+        TransactionThread.outside(() -> {
+            declareQueues.run();
+            return true;
+        });
         current.ifPresentOrElse(tx -> tx.send(complete), () -> client.queues().send(complete));
     }
 

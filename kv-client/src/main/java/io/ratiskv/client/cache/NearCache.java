@@ -11,6 +11,7 @@ import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchHandle;
+import io.ratiskv.client.internal.support.TransactionThread;
 import io.ratiskv.protocol.time.ElapsedTime;
 import java.time.Duration;
 import java.util.Optional;
@@ -159,7 +160,7 @@ public final class NearCache implements AutoCloseable {
         }
         contents.asks(key);
         try {
-            CachedValue value = loaded(known, key, minRevision);
+            CachedValue value = TransactionThread.outside(() -> loaded(known, key, minRevision));
             if (isCurrent(known)) {
                 return value;
             }

@@ -13,8 +13,10 @@ import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.Transaction;
+import io.ratiskv.client.TransactionBody;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
+import io.ratiskv.client.internal.support.TransactionThread;
 import java.util.Optional;
 import java.util.function.LongUnaryOperator;
 
@@ -54,7 +56,7 @@ public final class AtomicCounter {
      * @throws NumberFormatException if the key does not hold a number
      */
     public long get() {
-        return db.range(Range.key(key).consistency(Consistency.LINEARIZABLE)).entries().stream()
+        return TransactionThread.outside(() -> db.range(Range.key(key).consistency(Consistency.LINEARIZABLE))).entries().stream()
                 .findFirst()
                 .map(AtomicCounter::number)
                 .orElse(0L);
@@ -76,7 +78,7 @@ public final class AtomicCounter {
         Txn add = Txn.when(Compare.lease(key.utf8()).equalTo(0)).then(Add.of(key, delta));
         TxnResult result;
         try {
-            result = db.txn(add);
+            result = TransactionThread.outside(() -> db.txn(add));
         } catch (NotANumberException | OverflowException notApplied) {
             // The transaction reports a bad number with the exceptions of Java.
             return updateAndGet(sum);
@@ -86,7 +88,7 @@ public final class AtomicCounter {
 
     /** Applies a function to the value and returns the new value. The function may run several times. */
     public long updateAndGet(LongUnaryOperator update) {
-        return db.transact(tx -> {
+        return transact(tx -> {
             Optional<KeyValue> before = tx.get(key);
             long value = update.applyAsLong(before.map(AtomicCounter::number).orElse(0L));
             write(tx, before, value);
@@ -96,7 +98,7 @@ public final class AtomicCounter {
 
     /** Sets the value to {@code value} if it equals {@code expected}, and returns whether it did so. */
     public boolean compareAndSet(long expected, long value) {
-        return db.transact(tx -> {
+        return transact(tx -> {
             Optional<KeyValue> before = tx.get(key);
             boolean is = before.map(AtomicCounter::number).orElse(0L) == expected;
             if (is) {
@@ -112,11 +114,15 @@ public final class AtomicCounter {
         Compare exists = Compare.modRevision(KeyRange.key(key)).greaterThan(0);
         Compare unleased = Compare.lease(key.utf8()).equalTo(0);
         try {
-            db.txn(Txn.when(exists, unleased).then(put.keepingLease()).otherwise(put));
+            TransactionThread.outside(() -> db.txn(Txn.when(exists, unleased).then(put.keepingLease()).otherwise(put)));
         } catch (PermissionDeniedException notApplied) {
             // The comparisons read the key, but a user who may only write it can set the counter too.
-            db.put(put);
+            TransactionThread.outside(() -> db.put(put));
         }
+    }
+
+    private <T> T transact(TransactionBody<T> body) {
+        return TransactionThread.outside(() -> db.transact(body));
     }
 
     private void write(Transaction tx, Optional<KeyValue> before, long value) {

@@ -7,6 +7,7 @@ import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Range;
+import io.ratiskv.client.internal.support.TransactionThread;
 import java.time.Duration;
 import java.util.OptionalLong;
 
@@ -43,12 +44,12 @@ public final class CountDownLatch {
         if (count < 0) {
             throw new InvalidArgumentException("count", "must not be negative, is " + count);
         }
-        return db.putIfAbsent(key, Bytes.of(Long.toString(count))).succeeded();
+        return TransactionThread.outside(() -> db.putIfAbsent(key, Bytes.of(Long.toString(count)))).succeeded();
     }
 
     /** Returns the remaining count; empty if the latch does not exist. */
     public OptionalLong count() {
-        return db.range(Range.key(key).consistency(Consistency.LINEARIZABLE)).entries().stream()
+        return TransactionThread.outside(() -> db.range(Range.key(key).consistency(Consistency.LINEARIZABLE))).entries().stream()
                 .findFirst()
                 .map(entry -> OptionalLong.of(number(entry)))
                 .orElseGet(OptionalLong::empty);
@@ -60,7 +61,7 @@ public final class CountDownLatch {
      * @throws IllegalStateException if the latch does not exist
      */
     public long countDown() {
-        return db.transact(tx -> {
+        return TransactionThread.outside(() -> db.transact(tx -> {
             long left = tx.get(key)
                     .map(CountDownLatch::number)
                     .orElseThrow(() -> new IllegalStateException("there is no latch '" + key + "'; call init first"));
@@ -69,7 +70,7 @@ public final class CountDownLatch {
             }
             tx.put(key, Bytes.of(Long.toString(left - 1)));
             return left - 1;
-        });
+        }));
     }
 
     /** Waits until the latch exists and its count is zero. */
@@ -96,7 +97,7 @@ public final class CountDownLatch {
      * Deletes the latch, and returns whether it existed. Current waiters then wait for the next latch of the same name.
      */
     public boolean remove() {
-        return db.delete(key).deleted() > 0;
+        return TransactionThread.outside(() -> db.delete(key)).deleted() > 0;
     }
 
     private static long number(KeyValue entry) {

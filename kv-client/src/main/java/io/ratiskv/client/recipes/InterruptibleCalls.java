@@ -8,6 +8,7 @@ import io.ratiskv.client.QuotaExceededException;
 import io.ratiskv.client.SessionExpiredException;
 import io.ratiskv.client.TlsException;
 import io.ratiskv.client.UnavailableException;
+import io.ratiskv.client.internal.support.TransactionThread;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
@@ -84,7 +85,7 @@ final class InterruptibleCalls {
      */
     static <T> T once(Supplier<T> call) throws InterruptedException {
         try {
-            return call.get();
+            return TransactionThread.outside(call);
         } catch (KvException failure) {
             if (Thread.interrupted()) {
                 InterruptedException interrupt = new InterruptedException("interrupted during a call to the store");

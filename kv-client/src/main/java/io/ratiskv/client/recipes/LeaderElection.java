@@ -5,6 +5,7 @@ import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchHandle;
+import io.ratiskv.client.internal.support.TransactionThread;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -68,7 +69,7 @@ public final class LeaderElection {
 
     /** Returns the current leader, or empty if there is none. The read is linearizable. */
     public Optional<Leader> leader() {
-        return queue.blockers().first(queue.db()).map(LeaderElection::leader);
+        return TransactionThread.outside(() -> queue.blockers().first(queue.db())).map(LeaderElection::leader);
     }
 
     /**

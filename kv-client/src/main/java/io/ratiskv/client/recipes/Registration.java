@@ -14,6 +14,7 @@ import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.internal.support.Refusals;
+import io.ratiskv.client.internal.support.TransactionThread;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -212,7 +213,7 @@ public final class Registration implements AutoCloseable {
             Lease last = lease();
             if (last != null) {
                 // Overwrites only its own entry, because another instance may have taken over the id.
-                db.txn(Txn.when(isOwn()).then(Put.of(key, newPayload).withLease(last.id())));
+                TransactionThread.outside(() -> db.txn(Txn.when(isOwn()).then(Put.of(key, newPayload).withLease(last.id()))));
             }
         } catch (LeaseNotFoundException lost) {
             // The lease keeper detects the loss too, and the next registration uses the new payload.

@@ -7,6 +7,7 @@ import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Range;
+import io.ratiskv.client.internal.support.TransactionThread;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -55,8 +56,8 @@ public final class Semaphore {
 
     /** Sets the number of permits unless it is already set, and returns the number in effect. */
     public int init(int permits) {
-        return queue.db()
-                .putIfAbsent(total, number(permits))
+        return TransactionThread.outside(() -> queue.db()
+                .putIfAbsent(total, number(permits)))
                 .current()
                 .map(Semaphore::number)
                 .orElse(permits);
@@ -64,12 +65,12 @@ public final class Semaphore {
 
     /** Changes the number of permits. Permits that are held stay held. */
     public void set(int permits) {
-        queue.db().put(total, number(permits));
+        TransactionThread.outside(() -> queue.db().put(total, number(permits)));
     }
 
     /** Returns the total number of permits, including those that are held; 0 if it was never set. */
     public int permits() {
-        return queue.db().range(Range.key(total).consistency(Consistency.LINEARIZABLE)).entries().stream()
+        return TransactionThread.outside(() -> queue.db().range(Range.key(total).consistency(Consistency.LINEARIZABLE))).entries().stream()
                 .findFirst()
                 .map(Semaphore::number)
                 .orElse(0);

@@ -8,6 +8,7 @@ import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.WatchHandle;
+import io.ratiskv.client.internal.support.TransactionThread;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,13 +61,17 @@ public final class ServiceRegistry {
 
     /** See {@link #register(String, String, String)}. */
     public Registration register(String service, String id, Bytes payload) {
-        return Registration.open(db, Bytes.of(prefix(service) + WaitQueue.checkedName(id)), ttl, payload);
+        return TransactionThread.outside(() -> Registration.open(db, Bytes.of(prefix(service) + WaitQueue.checkedName(id)), ttl, payload));
     }
 
     /** Returns the current instances of a service, sorted by id. */
     public List<ServiceInstance> lookup(String service) {
-        return instances(db.range(Range.prefix(prefix(service)).consistency(Consistency.LINEARIZABLE))
-                .entries());
+        return read(prefix(service));
+    }
+
+    private List<ServiceInstance> read(String prefix) {
+        Range all = Range.prefix(prefix).consistency(Consistency.LINEARIZABLE);
+        return instances(TransactionThread.outside(() -> db.range(all)).entries());
     }
 
     /**
@@ -79,8 +84,7 @@ public final class ServiceRegistry {
 
     /** Returns the services that have an instance, sorted by name. This needs to read the whole registry. */
     public List<String> services() {
-        return instances(db.range(Range.prefix(name + "/").consistency(Consistency.LINEARIZABLE))
-                        .entries())
+        return read(name + "/")
                 .stream()
                 .map(ServiceInstance::service)
                 .distinct()

@@ -1,5 +1,6 @@
 package io.ratiskv.client.recipes;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,6 +16,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Latches and barriers. */
@@ -80,9 +83,44 @@ class BarrierTest {
         assertThat(leaving.join()).isTrue();
         assertThatThrownBy(alices::leave).hasMessageContaining("'barriers/a' is not inside");
 
-        alices.remove();
+        assertThat(alice.get("barriers/a/ready")).isEmpty();
         assertThat(alices.enter(SOON)).as("the name can be used again").isFalse();
         assertThat(db.leases()).isEmpty();
+    }
+
+    @Test
+    void participants_meet_in_each_of_many_rounds() {
+        AtomicInteger arrivals = new AtomicInteger();
+        List<CompletableFuture<Boolean>> running = Stream.of(barrier(alice), barrier(bob))
+                .map(own -> Elsewhere.run(() -> {
+                    for (int round = 1; round <= 20; round++) {
+                        arrivals.incrementAndGet();
+                        own.enter();
+                        assertThat(arrivals).hasValue(2 * round);
+                        own.leave();
+                    }
+                    return true;
+                }))
+                .toList();
+        running.forEach(rounds -> assertThat(rounds).succeedsWithin(TIMEOUT));
+    }
+
+    @Test
+    void after_all_participants_have_crashed_the_next_round_needs_the_full_number() throws Exception {
+        CompletableFuture<Boolean> first = Elsewhere.run(() -> barrier(alice).enter(BEYOND_TIMEOUT));
+        barrier(bob).enter();
+        first.join();
+        alice.pause();
+        bob.pause();
+
+        DoubleBarrier restarted = barrier(db.client("carol"));
+        assertThat(restarted.enter(SOON)).as("beside the keys of the crashed ones").isFalse();
+        db.pass(TTL);
+        assertThat(restarted.enter(SOON)).isFalse();
+
+        CompletableFuture<Boolean> second = Elsewhere.run(() -> restarted.enter(BEYOND_TIMEOUT));
+        barrier(db.client("dave")).enter();
+        assertThat(second.join()).isTrue();
     }
 
     @Test

@@ -76,7 +76,7 @@ final class Coordinator implements AutoCloseable {
     void commit(OpenTransaction t) {
         if (!t.store()
                 .finish(Duration.ofMillis(t.context().deadlineMillis() - System.currentTimeMillis()), t.result())) {
-            t.rollBack("it has timed out, or was interrupted, while it waited for a started read or its callback");
+            t.rollBack("it has timed out, or was interrupted, while it waited for a started read or one of its stages");
         }
         if (t.hasChangesElsewhere()) {
             UnjoinedRequest.refuseWrite().ifPresent(reason -> {

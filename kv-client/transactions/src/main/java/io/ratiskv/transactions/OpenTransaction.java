@@ -3,6 +3,7 @@ package io.ratiskv.transactions;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Transaction;
+import io.ratiskv.client.internal.local.BodyResult;
 import io.ratiskv.client.internal.local.ForwardingTransaction;
 import io.ratiskv.transactions.RemoteCalls.Context;
 import io.ratiskv.transactions.internal.ThreadTransactions;
@@ -12,6 +13,7 @@ import io.ratiskv.transactions.internal.jta.TransactionParts;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -176,6 +178,14 @@ final class OpenTransaction extends ForwardingTransaction
     /** Notes what the block has returned, which may show that its work is incomplete. */
     void returned(@Nullable Object value) {
         result = value;
+    }
+
+    /** Waits for a future that a block has returned, while its work can still vote and write. */
+    void await(@Nullable Object value) {
+        if (!BodyResult.await(value, Duration.ofMillis(context().deadlineMillis() - System.currentTimeMillis()))) {
+            rollBack("it has timed out, or was interrupted, while it waited for the future that its block has returned,"
+                    + " which must not wait for the commit");
+        }
     }
 
     @Nullable

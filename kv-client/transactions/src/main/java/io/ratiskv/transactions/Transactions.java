@@ -4,6 +4,8 @@ import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.internal.kv.LinearizableReads;
+import io.ratiskv.client.internal.local.BodyResult;
+import io.ratiskv.client.internal.support.TransactionThread;
 import io.ratiskv.transactions.RemoteCalls.Context;
 import io.ratiskv.transactions.internal.ThreadTransactions;
 import io.ratiskv.transactions.internal.database.Database;
@@ -225,12 +227,14 @@ public final class Transactions implements AutoCloseable {
      * returns, unless one of another service has not done so by the timeout. If the block throws an exception, the
      * transaction is rolled back and the exception propagates unchanged.
      *
+     * <p>The commit waits, up to the timeout, for a future that the block returns and for the stages of its reads.
+     *
      * <p>If a transaction is already running on this thread, the block becomes part of it, and an exception from the
      * block rolls back the whole transaction.
      *
      * @return the result of the block
      * @throws IllegalStateException if called inside a local transaction, such as a {@code @Transactional} method, of a
-     *     database that takes part
+     *     database that takes part, or inside a store transaction of the same client
      * @throws RolledBackException if the transaction was rolled back for another reason; a retry may succeed
      * @throws NotPreparableException if the transaction was rolled back, and a retry would fail too
      * @throws DecisionUnknownException if the outcome is not known yet
@@ -264,6 +268,10 @@ public final class Transactions implements AutoCloseable {
 
     /** Starts a transaction, which {@link #commit} or {@link #rollBack} must end. */
     OpenTransaction open(Duration timeout) {
+        if (TransactionThread.isInside()) {
+            // If that store transaction is this client's, it refuses the decision. Fail before any work instead.
+            client.transactWithoutResult(tx -> {});
+        }
         OpenTransaction t = new OpenTransaction(client, begin(timeout), new StoreWork(store), names::next);
         maintenance.begun(t);
         return t;
@@ -334,6 +342,8 @@ public final class Transactions implements AutoCloseable {
         boolean returned = false;
         try {
             T result = work.call(outer);
+            outer.await(result);
+            BodyResult.failure(result).ifPresent(e -> outer.rollBack("a nested block has returned a failed future: " + e));
             returned = true;
             return result;
         } finally {
@@ -408,6 +418,7 @@ public final class Transactions implements AutoCloseable {
         boolean ended = false;
         try {
             T result = work.call(t);
+            t.await(result);
             t.returned(result);
             block.beforeCompletion();
             block.leave();

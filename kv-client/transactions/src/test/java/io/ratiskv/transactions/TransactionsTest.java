@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
@@ -157,6 +158,29 @@ final class TransactionsTest {
     }
 
     @Test
+@SuppressWarnings("FutureReturnValueIgnored") // the transaction waits for these stages
+    void the_commit_waits_for_the_stages_that_a_block_has_started_or_returned() {
+        Executor slow = CompletableFuture.delayedExecutor(30, TimeUnit.MILLISECONDS);
+        try (Transactions tx = Transactions.of(db, "shop")) {
+            tx.run(t -> t.getAsync("a").thenRunAsync(() -> t.put("stage/started", "1"), slow));
+            tx.call(t -> CompletableFuture.runAsync(() -> t.put("stage/returned", "1"), slow));
+            tx.run(outer -> tx.call(t -> CompletableFuture.runAsync(() -> t.put("stage/nested", "1"), slow)));
+        }
+        assertThat(db.getAll(List.of("stage/started", "stage/returned", "stage/nested"))).hasSize(3);
+    }
+
+    @Test
+    void a_global_transaction_cannot_begin_in_a_store_transaction_of_its_client() {
+        AtomicBoolean hasRun = new AtomicBoolean();
+        try (Transactions tx = Transactions.of(db, "shop")) {
+            tx.run(t -> t.put("before", "1"));
+            assertThatThrownBy(() -> db.transactWithoutResult(outer -> tx.run(t -> hasRun.set(true))))
+                    .isInstanceOf(IllegalStateException.class);
+        }
+        assertThat(hasRun).isFalse();
+    }
+
+    @Test
     void a_block_that_returns_a_failed_future_or_is_interrupted_is_rolled_back() {
         IOException failure = new IOException("no rate");
         try (Transactions tx = Transactions.of(db, "shop")) {
@@ -166,6 +190,11 @@ final class TransactionsTest {
                     }))
                     .isInstanceOf(RolledBackException.class)
                     .hasCause(failure);
+            assertThatThrownBy(() -> tx.run(outer -> {
+                        outer.put("half", "1");
+                        assertThat(tx.<CompletableFuture<String>, RuntimeException>call(t -> CompletableFuture.failedFuture(failure))).isDone();
+                    }))
+                    .isInstanceOf(RolledBackException.class);
             try {
                 assertThatThrownBy(() -> tx.run(t -> {
                             t.put("half", "1");

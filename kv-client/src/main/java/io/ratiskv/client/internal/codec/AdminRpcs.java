@@ -17,6 +17,7 @@ import io.ratiskv.client.StateHash;
 import io.ratiskv.client.WatchList;
 import io.ratiskv.client.internal.cluster.Rpc;
 import io.ratiskv.client.internal.cluster.Rpc.Target;
+import io.ratiskv.client.internal.local.EmptyPrefix;
 import io.ratiskv.protocol.AccessQueryRequest;
 import io.ratiskv.protocol.AccessQueryResponse;
 import io.ratiskv.protocol.AccessRequest;
@@ -155,6 +156,7 @@ public final class AdminRpcs {
 
     /** Protects a range, or removes its protection if {@code remove} is set. */
     public static Rpc<ProtectResult> protect(KeyRange keys, boolean remove) {
+        EmptyPrefix.refuse(keys, "protect.key", remove ? "unprotect" : "protect");
         return Rpc.write(
                 request -> request.setProtect(ProtectRequest.newBuilder()
                         .setKey(Requests.key("protect.key", keys.start()))

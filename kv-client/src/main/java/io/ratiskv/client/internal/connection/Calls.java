@@ -26,7 +26,6 @@ import io.ratiskv.client.internal.connection.routing.Route;
 import io.ratiskv.client.internal.connection.session.SessionKeeper;
 import io.ratiskv.client.internal.connection.session.Write;
 import io.ratiskv.client.internal.connection.threads.ClientThreads;
-import io.ratiskv.client.internal.support.TransactionThread;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import java.util.List;
@@ -92,9 +91,6 @@ final class Calls {
     /** Starts a write, which is applied at most once. */
     <R extends WriteResult, T> Call<T> write(Rpc.Write<R, T> rpc, CallOptions options) {
         boolean limited = rpc.priority() == Rpc.Priority.LIMITED;
-        if (limited) {
-            TransactionThread.called();
-        }
         Begin<T> writing = (call, deadlineNanos) -> {
             Call<WriteResult> result = new Call<>();
             Consumer<Request.Builder> fenced = request -> {
@@ -146,7 +142,6 @@ final class Calls {
      */
     <T> Call<T> range(
             Consumer<Request.Builder> body, Route route, Function<List<RangeResult>, T> convert, CallOptions options) {
-        TransactionThread.called();
         Begin<T> reading = (call, deadlineNanos) -> {
             Function<List<RangeResult>, T> noted = results -> {
                 call.answeredAfter(network.members().history().changes());

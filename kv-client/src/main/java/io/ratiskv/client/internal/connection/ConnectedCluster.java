@@ -51,6 +51,7 @@ import io.ratiskv.client.internal.connection.transport.Endpoint;
 import io.ratiskv.client.internal.connection.transport.Greeting;
 import io.ratiskv.client.internal.connection.transport.Tls;
 import io.ratiskv.client.internal.connection.watch.Watches;
+import io.ratiskv.client.internal.support.TransactionThread;
 import io.ratiskv.protocol.LeaseListRequest;
 import io.ratiskv.protocol.LeaseListResponse;
 import io.ratiskv.protocol.RangeRequest;
@@ -142,6 +143,9 @@ public final class ConnectedCluster implements Cluster {
 
     @Override
     public <T> Call<T> call(Rpc<T> rpc, CallOptions options) {
+        if (rpc instanceof Rpc.Write<?, T> write && write.priority() == Rpc.Priority.LIMITED) {
+            TransactionThread.refuseInside(this);
+        }
         return rpc instanceof Rpc.Query<T> query
                 ? calls.ask(query, options)
                 : calls.write((Rpc.Write<?, T>) rpc, options);
@@ -184,6 +188,7 @@ public final class ConnectedCluster implements Cluster {
 
     private <T> Call<T> read(
             Range range, RangeRequest encoded, Function<List<RangeResult>, T> answer, CallOptions options) {
+        TransactionThread.refuseInside(this);
         boolean linearizable = Requests.consistencyOf(range, options).equals(Consistency.LINEARIZABLE);
         RangeRequest plain = withProgress(encoded);
         if (settings.nearest().isEmpty()) {

@@ -4,6 +4,7 @@ import io.ratiskv.client.TransactionBody;
 import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.CallbackKind;
 import io.ratiskv.client.internal.cluster.Cluster;
+import io.ratiskv.client.internal.support.TransactionThread;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -63,7 +64,8 @@ public final class AsyncTransaction<T extends @Nullable Object> {
             return;
         }
         try {
-            runner.proceed(cluster.maySplitTasks())
+            // A pool may run this task on a thread that waits in the body of another transaction.
+            TransactionThread.outside(() -> runner.proceed(cluster.maySplitTasks()))
                     .ifPresentOrElse(
                             committed -> {
                                 runner.close();

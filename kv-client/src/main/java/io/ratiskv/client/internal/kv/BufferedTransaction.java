@@ -16,7 +16,6 @@ import io.ratiskv.client.Settlement;
 import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.internal.cluster.BlockingCalls;
 import io.ratiskv.client.internal.cluster.Commit;
-import io.ratiskv.client.internal.local.BodyResult;
 import io.ratiskv.client.internal.local.DeletedKeys;
 import io.ratiskv.client.internal.support.Locks;
 import io.ratiskv.client.internal.support.TransactionThread;
@@ -38,7 +37,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** Buffers one attempt of a transaction: the ranges that it read, their revision, and its writes by key. */
-public final class BufferedTransaction extends AbstractTransaction implements BodyResult.Awaiting {
+public final class BufferedTransaction extends AbstractTransaction {
     /** Reads the store, as {@link BatchRead} does. It is called by one thread at a time, and not after the end. */
     public interface Store {
         List<RangeResult> read(List<Range> wanted, List<Range> optional);
@@ -211,7 +210,8 @@ public final class BufferedTransaction extends AbstractTransaction implements Bo
         if (!awaitStartedReads(timeout, result)) {
             throw BlockingCalls.withInterrupt(new UnavailableException(
                     "the transaction was not committed: it was interrupted, or its deadline has passed, while it waited"
-                            + " for a started read or its callback",
+                            + " for a returned future or a stage of its reads. These must not wait for the commit; to allow"
+                            + " more time, use withDeadline",
                     List.of(),
                     null));
         }

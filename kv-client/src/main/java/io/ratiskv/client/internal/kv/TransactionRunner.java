@@ -49,6 +49,7 @@ public final class TransactionRunner<T extends @Nullable Object> {
      */
     TransactionRunner(
             Cluster cluster, CallOptions options, TransactionBody<T> body, LongSupplier clock, LongConsumer park) {
+        TransactionThread.refuseInside(cluster);
         this.cluster = cluster;
         this.options = options;
         this.body = body;
@@ -65,9 +66,8 @@ public final class TransactionRunner<T extends @Nullable Object> {
 
     /** @param suspends whether to return nothing instead of waiting in a line; continue {@link #whenCalled} */
     Optional<Committed<T>> proceed(boolean suspends) {
-        TransactionThread.called();
         contention.begin(suspends);
-        return TransactionThread.run(null, this::attempts);
+        return attempts();
     }
 
     CompletableFuture<Void> whenCalled(long waitNanos) {
@@ -101,9 +101,9 @@ public final class TransactionRunner<T extends @Nullable Object> {
             attempt++;
             long history = cluster.historyChanges();
             BufferedTransaction tx = new BufferedTransaction(
-                    (wanted, optional) -> TransactionThread.run(null, () -> read(wanted, optional, history)), fetched);
+                    (wanted, optional) -> read(wanted, optional, history), fetched);
             try {
-                T value = TransactionThread.run(LabeledBody.codeOf(body), () -> runBody(tx));
+                T value = TransactionThread.inside(cluster, () -> runBody(tx));
 
                 try {
                     return Optional.of(new Committed<>(value, commit(tx, history), attempt));
@@ -142,8 +142,7 @@ public final class TransactionRunner<T extends @Nullable Object> {
             tx.close();
             // Without writes, no part of the work can be committed, and the caller receives the result as it is.
             Optional<Throwable> failure = BodyResult.failure(value);
-            if (failure.isPresent()
-                    && (value instanceof BodyResult.Awaited || !tx.writes().isEmpty())) {
+            if (failure.isPresent() && !tx.writes().isEmpty()) {
                 isBodyRejected = true;
                 throw BodyResult.unchecked(failure.get());
             }

@@ -1,31 +1,62 @@
 package io.ratiskv.client.internal.local;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Interprets a future that the body of a transaction has returned. */
+/** Interprets a future that the body of a transaction has returned, and further futures that are its value. */
 public final class BodyResult {
+    /** A future can be its own value. */
+    private static final int NESTING_MAX = 16;
+
     private BodyResult() {}
 
-    /** The result of a body that has asked the commit to wait for this future, and for all stages of its reads. */
-    public record Awaited<T extends @Nullable Object>(CompletableFuture<T> future) {}
+    /** Returns the outermost future that is unfinished or has failed; null if there is none. */
+    static @Nullable Future<?> firstUnsuccessful(@Nullable Object result) {
+        Object value = result;
+        for (int depth = 0; depth < NESTING_MAX; depth++) {
+            // A minimal stage refuses the methods of Future.
+            Object next = value instanceof CompletionStage<?> stage ? stage.toCompletableFuture() : value;
+            if (!(next instanceof Future<?> future)) {
+                return null;
+            }
+            if (future.state() != Future.State.SUCCESS) {
+                return future;
+            }
+            value = future.resultNow();
+        }
+        return null;
+    }
 
-    /** Marks a transaction whose commit waits for an {@link Awaited} result. */
-    public interface Awaiting {}
+    /** Waits until the result has succeeded or failed. Returns false on a timeout or an interrupt. */
+    public static boolean await(@Nullable Object result, Duration timeout) {
+        long endNanos = System.nanoTime() + timeout.toNanos();
+        try {
+            for (Future<?> open = firstUnsuccessful(result); open != null; open = firstUnsuccessful(result)) {
+                open.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            }
+            return true;
+        } catch (ExecutionException | CancellationException leftToTheCaller) {
+            return true;
+        } catch (TimeoutException late) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
 
     /** Returns the exception of a result that is a future and has failed or was cancelled. Does not wait. */
     public static Optional<Throwable> failure(@Nullable Object result) {
-        if (result instanceof Awaited<?> awaited) {
-            return failure(awaited.future());
-        }
-        // A minimal stage refuses the methods of Future.
-        Object value = result instanceof CompletableFuture<?> stage ? stage.toCompletableFuture() : result;
-        if (!(value instanceof Future<?> future) || !future.isDone()) {
+        Future<?> future = firstUnsuccessful(result);
+        if (future == null || !future.isDone()) {
             return Optional.empty();
         }
         try {

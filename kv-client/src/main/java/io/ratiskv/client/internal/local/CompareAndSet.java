@@ -10,28 +10,17 @@ import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
 import java.util.Optional;
 
-/** Expresses compare-and-set operations as transactions. */
+/** Expresses compare-and-set operations as transactions. A key that exists keeps its lease or expiry. */
 public final class CompareAndSet {
     private CompareAndSet() {}
 
     public static Txn byRevision(Bytes key, long modRevision, Bytes value) {
-        return when(Compare.modRevision(KeyRange.key(key)).equalTo(modRevision), Put.of(key, value));
+        Put put = Put.of(key, value);
+        return when(Compare.modRevision(KeyRange.key(key)).equalTo(modRevision), modRevision == 0 ? put : put.keepingLease());
     }
 
     public static Txn byValue(Bytes key, Bytes expected, Bytes value) {
-        return when(Compare.value(KeyRange.key(key)).is(Compare.Relation.EQUAL, expected), Put.of(key, value));
-    }
-
-    public static Txn byRevisionKeepingLease(Bytes key, long modRevision, Bytes value) {
-        return when(
-                Compare.modRevision(KeyRange.key(key)).equalTo(modRevision),
-                Put.of(key, value).keepingLease());
-    }
-
-    public static Txn byValueKeepingLease(Bytes key, Bytes expected, Bytes value) {
-        return when(
-                Compare.value(KeyRange.key(key)).is(Compare.Relation.EQUAL, expected),
-                Put.of(key, value).keepingLease());
+        return when(Compare.value(KeyRange.key(key)).is(Compare.Relation.EQUAL, expected), Put.of(key, value).keepingLease());
     }
 
     private static Txn when(Compare compare, Put put) {

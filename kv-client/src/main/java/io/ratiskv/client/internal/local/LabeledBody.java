@@ -2,32 +2,17 @@ package io.ratiskv.client.internal.local;
 
 import io.ratiskv.client.Transaction;
 import io.ratiskv.client.TransactionBody;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction body that the library has built around a function of the application. Hot keys and warnings are
- * remembered by the class of that function, because the library's own lambda is the same for all callers.
+ * A transaction body that the library has built around a function of the application. Hot keys are remembered by
+ * the class of that function, because the library's own lambda is the same for all callers.
  */
 public record LabeledBody<T>(Class<?> code, TransactionBody<T> body) implements TransactionBody<T> {
     public static TransactionBody<Boolean> withoutResult(Consumer<Transaction> body) {
         return new LabeledBody<>(body.getClass(), tx -> {
             body.accept(tx);
             return true;
-        });
-    }
-
-    public static <T extends @Nullable Object> TransactionBody<BodyResult.Awaited<T>> awaiting(
-            TransactionBody<? extends CompletionStage<T>> body) {
-        return new LabeledBody<>(body.getClass(), tx -> {
-            CompletableFuture<T> future = body.run(tx).toCompletableFuture();
-            if (!(tx instanceof BodyResult.Awaiting)) {
-                // Another implementation of Kv would commit without waiting.
-                future.join();
-            }
-            return new BodyResult.Awaited<>(future);
         });
     }
 

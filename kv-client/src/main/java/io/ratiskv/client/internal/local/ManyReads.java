@@ -102,7 +102,7 @@ public final class ManyReads {
         if ((read.limit() > 0 && left <= 0) || read.cursorAfter(page).isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(read.after(page).limit(Math.max(0, left)));
+        return Optional.of(read.limit() == 0 ? read.after(page) : read.after(page).limit(left));
     }
 
     public static int keyBytes(Range range) {

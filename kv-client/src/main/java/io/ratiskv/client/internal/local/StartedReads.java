@@ -2,6 +2,7 @@ package io.ratiskv.client.internal.local;
 
 import io.ratiskv.client.internal.local.SnapshotReads.Fetch;
 import io.ratiskv.client.internal.support.ApplicationCode;
+import io.ratiskv.client.internal.support.TransactionThread;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Future;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -66,9 +68,6 @@ public final class StartedReads {
     private int stagesAfterPruning;
     private int unfinished;
 
-    /** The functions of asynchronous stages that the default executor has accepted and not yet finished. */
-    private int asyncTasks;
-
     private boolean isCheckScheduled;
     private volatile long activeNanos;
 
@@ -107,47 +106,34 @@ public final class StartedReads {
     }
 
     /**
-     * Completes all reads, including those that their callbacks start. Returns false on a timeout or an interrupt.
-     * Throws the exception of a stage if the application has neither joined nor handled it.
-     *
-     * <p>If the body's result is an unfinished future, this also waits for stages on the default executor. Another
-     * executor or future may proceed only after the commit, and so is not awaited. Even such a function may be waiting
-     * for the commit, so that wait ends after half of the timeout. Only {@link BodyResult.Awaited} waits for all.
+     * Completes all reads, including those that their callbacks start, and waits for all their stages and for the
+     * body's result. Returns false on a timeout or an interrupt. Throws the exception of a stage if the application has
+     * neither joined nor handled it. The caller judges a result that has failed.
      */
     public boolean finish(Duration timeout, @Nullable Object result) {
         long endNanos = System.nanoTime() + timeout.toNanos();
-        CompletableFuture<?> awaited = null;
-        boolean waitedForResult = false;
+        Future<?> awaited = null;
         while (true) {
             completeWhile(read -> endNanos - System.nanoTime() > 0);
             lock.lock();
             try {
-                if (result instanceof BodyResult.Awaited<?> all && (awaited == null || awaited.isDone())) {
-                    awaited = firstUnfinished(all.future());
-                    if (awaited != null) {
+                if (awaited == null || awaited.isDone()) {
+                    awaited = firstUnfinished(result);
+                    if (awaited instanceof CompletableFuture<?> stage) {
                         // Unlike a method of the stage, allOf creates no further stage.
-                        CompletableFuture.allOf(awaited).whenComplete((none, failure) -> change(() -> {}));
+                        CompletableFuture.allOf(stage).whenComplete((none, failure) -> change(() -> {}));
                         continue;
                     }
                 }
                 long leftNanos = endNanos - System.nanoTime();
                 boolean isFinished = unfinished == 0 && awaited == null;
-                if (isFinished) {
-                    boolean isRunning = asyncTasks > 0
-                            && result instanceof CompletableFuture<?> stage
-                            && !stage.toCompletableFuture().isDone();
-                    waitedForResult |= isRunning;
-                    leftNanos = isRunning ? leftNanos - timeout.toNanos() / 2 : 0;
-                }
-                if (leftNanos <= 0) {
-                    // The caller judges a result that has failed meanwhile, and passes it on if nothing was written.
-                    if (!waitedForResult || BodyResult.failure(result).isEmpty()) {
-                        throwUnnoticedFailure();
-                    }
+                if (isFinished || leftNanos <= 0) {
+                    throwUnnoticedFailure();
                     return isFinished;
                 }
                 if (waiting.isEmpty()) {
-                    awaitChange(leftNanos);
+                    boolean signals = awaited == null || awaited instanceof CompletableFuture;
+                    awaitChange(signals ? leftNanos : Math.min(leftNanos, IDLE_NANOS));
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -158,13 +144,16 @@ public final class StartedReads {
         }
     }
 
-    private @Nullable CompletableFuture<?> firstUnfinished(CompletableFuture<?> result) {
-        if (!result.isDone()) {
-            return result;
+    /** After the result has failed, nothing is committed, and other stages may never complete. */
+    private @Nullable Future<?> firstUnfinished(@Nullable Object result) {
+        Future<?> returned = BodyResult.firstUnsuccessful(result);
+        if (returned == null) {
+            return stages.stream().filter(stage -> !stage.isDone()).findFirst().orElse(null);
         }
-        return result.isCompletedExceptionally()
-                ? null
-                : stages.stream().filter(stage -> !stage.isDone()).findFirst().orElse(null);
+        return switch (returned.state()) {
+            case RUNNING, SUCCESS -> returned;
+            case FAILED, CANCELLED -> null;
+        };
     }
 
     /** If this thread belongs to the common pool, the pool must replace it to run the stages. */
@@ -292,6 +281,8 @@ public final class StartedReads {
         private final Supplier<T> result;
         private final CompletableFuture<T> future = newStage(this, null);
         private final @Nullable Object frame = FRAME.get();
+        /** Callbacks belong to the body that has started the read, whichever thread runs them. */
+        private final Executor asBody = TransactionThread.current();
 
         Started(List<Fetch> fetches, Supplier<T> result) {
             this.fetches = fetches;
@@ -315,7 +306,7 @@ public final class StartedReads {
                 lock.unlock();
             }
             try {
-                inOwnFrame(this::publish);
+                asBody.execute(() -> inOwnFrame(this::publish));
             } finally {
                 change(() -> unfinished--);
             }
@@ -359,16 +350,7 @@ public final class StartedReads {
 
         @Override
         public Executor defaultExecutor() {
-            return task -> {
-                change(() -> asyncTasks++);
-                super.defaultExecutor().execute(() -> {
-                    try {
-                        task.run();
-                    } finally {
-                        change(() -> asyncTasks--);
-                    }
-                });
-            };
+            return task -> super.defaultExecutor().execute(() -> source.asBody.execute(task));
         }
 
         @Override

@@ -20,18 +20,22 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Converts between the keys, values and ranges of a typed view and those of the store. */
-public record ViewMapping<K, V>(Codec<K> keys, Codec<V> values, Bytes prefix, Optional<Duration> ttl) {
+/**
+ * Converts between the keys, values and ranges of a typed view and those of the store.
+ *
+ * @param hasEmptyPrefix whether the prefix that was added last is empty
+ */
+public record ViewMapping<K, V>(Codec<K> keys, Codec<V> values, Bytes prefix, boolean hasEmptyPrefix, Optional<Duration> ttl) {
     public ViewMapping(Codec<K> keys, Codec<V> values) {
-        this(keys, values, Bytes.EMPTY, Optional.empty());
+        this(keys, values, Bytes.EMPTY, false, Optional.empty());
     }
 
     public ViewMapping<K, V> withPrefix(Bytes more) {
-        return new ViewMapping<>(keys, values, prefixed(more), ttl);
+        return new ViewMapping<>(keys, values, prefixed(more), more.isEmpty(), ttl);
     }
 
     public ViewMapping<K, V> withTtl(Duration newTtl) {
-        return new ViewMapping<>(keys, values, prefix, Optional.of(newTtl));
+        return new ViewMapping<>(keys, values, prefix, hasEmptyPrefix, Optional.of(newTtl));
     }
 
     public Bytes key(K key) {
@@ -70,6 +74,18 @@ public record ViewMapping<K, V>(Codec<K> keys, Codec<V> values, Bytes prefix, Op
             return KeyRange.key(prefixed(range.start()));
         }
         return new KeyRange(prefixed(range.start()), range.isOpenEnded() ? prefix.prefixEnd() : prefixed(range.end()));
+    }
+
+    /** Like {@link #stored}, for a range to delete. */
+    public KeyRange deleted(KeyRange range) {
+        EmptyPrefix.refuse(range, "delete.prefix", "delete");
+        if (hasEmptyPrefix && range.equals(KeyRange.all())) {
+            throw new InvalidArgumentException(
+                    "delete.prefix",
+                    "the view's prefix is empty, which would delete everything; nothing was changed. Pass a prefix to"
+                            + " withPrefix, or omit that call if this is intended");
+        }
+        return stored(range);
     }
 
     public V value(KeyValue found) {

@@ -52,6 +52,9 @@ final class HandlerRun {
             OpenConsumer consumer,
             ConsumerHealth health) {}
 
+    /** The longest handler time. As for a handler that blocks, the end of the delivery interrupts the wait. */
+    private static final Duration STAGES_WAIT_MAX = Duration.ofDays(365);
+
     private final Context context;
     private final OpenConsumer consumer;
     private final List<ReceivedMessage> messages;
@@ -174,7 +177,7 @@ final class HandlerRun {
         enterHandler();
         try {
             context.handler().handle(messages, tx);
-            tx.finishReads(context.options().deadline());
+            tx.finishReads(STAGES_WAIT_MAX);
         } finally {
             tx.end();
             leaveHandler();

@@ -1,48 +1,47 @@
 package io.ratiskv.client.internal.support;
 
 import java.lang.System.Logger.Level;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Logs calls that miss their transaction: those after its end and, once for each body in the application, those that go
- * through the client instead.
- */
+/** Refuses calls that miss their transaction: those that go through its client instead, and those after its end. */
 public final class TransactionThread {
-    /** The class of the body that the thread is running. */
-    private static final ThreadLocal<@Nullable Class<?>> BODY = new ThreadLocal<>();
-
-    private static final ClassValue<AtomicBoolean> WARNED = new ClassValue<>() {
-        @Override
-        protected AtomicBoolean computeValue(Class<?> body) {
-            return new AtomicBoolean();
-        }
-    };
+    /** The clients whose transaction bodies the thread is running. */
+    private static final ScopedValue<List<Object>> CLIENTS = ScopedValue.newInstance();
 
     private TransactionThread() {}
 
-    /** @param body null for the transaction's own calls */
-    public static <T extends @Nullable Object> T run(@Nullable Class<?> body, Supplier<T> work) {
-        Class<?> outer = BODY.get();
-        BODY.set(body);
-        try {
-            return work.get();
-        } finally {
-            BODY.set(outer);
-        }
+    /** Runs the body of a transaction of this client. */
+    public static <T extends @Nullable Object> T inside(Object client, Supplier<T> body) {
+        return with(Stream.concat(clients().stream(), Stream.of(client)).toList(), body);
     }
 
-    /** Called for every read or write of keys, on the caller's thread. */
-    public static void called() {
-        Class<?> body = BODY.get();
-        if (body != null && WARNED.get(body).compareAndSet(false, true)) {
-            ClientLog.LOG.log(
-                    Level.WARNING,
-                    "The body of a transaction uses the client directly. That call is not part of the transaction: a"
-                            + " read detects no conflict, and a write is applied at once, and again in each attempt."
-                            + " Use the body's Transaction, or bind a typed view to it with in(tx).",
-                    new Throwable("the call outside the transaction"));
+    /** Makes calls of the library itself, which are independent of any transaction on this thread. */
+    public static <T extends @Nullable Object> T outside(Supplier<T> calls) {
+        return with(List.of(), calls);
+    }
+
+    /** Returns an executor that runs a task at once, on any thread, as part of what this thread is running now. */
+    public static Executor current() {
+        List<Object> clients = clients();
+        return task -> ScopedValue.where(CLIENTS, clients).run(task);
+    }
+
+    public static boolean isInside() {
+        return !clients().isEmpty();
+    }
+
+    /** Is called on the caller's thread, before each write, read of keys and transaction. */
+    public static void refuseInside(Object client) {
+        if (clients().contains(client)) {
+            throw new IllegalStateException("the call is refused and has changed nothing, because the function of a"
+                    + " transaction has made it on the client: a read would detect no conflict, and a write would"
+                    + " survive a rollback and repeat in each attempt. Use the function's Transaction, as in tx.get,"
+                    + " tx.put and tx.send, bind a view or template with in(tx), or make the call before or after the"
+                    + " transaction");
         }
     }
 
@@ -52,8 +51,18 @@ public final class TransactionThread {
         ClientLog.LOG.log(
                 Level.ERROR,
                 "A transaction was used after its end, and may have committed without this work. Its body must wait"
-                        + " for all its futures and threads, or return them to transactAwaiting or consumeAsync.",
+                        + " for the threads that use it, or return a future that completes after them.",
                 refusal);
         return refusal;
+    }
+
+    private static List<Object> clients() {
+        return CLIENTS.orElse(List.of());
+    }
+
+    private static <T extends @Nullable Object> T with(List<Object> clients, Supplier<T> work) {
+        return clients.equals(clients())
+                ? work.get()
+                : ScopedValue.where(CLIENTS, clients).call(work::get);
     }
 }

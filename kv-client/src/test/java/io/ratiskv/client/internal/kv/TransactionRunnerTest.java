@@ -1,5 +1,6 @@
 package io.ratiskv.client.internal.kv;
 
+import static io.ratiskv.client.TestClients.elsewhere;
 import static io.ratiskv.client.fake.UntimedCluster.OPTIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,7 +9,6 @@ import io.ratiskv.client.Bytes;
 import io.ratiskv.client.ConflictException;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.client.Put;
-import io.ratiskv.client.TransactionBody;
 import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeStore;
@@ -16,14 +16,10 @@ import io.ratiskv.client.fake.ManualClock;
 import io.ratiskv.client.fake.UntimedCluster;
 import io.ratiskv.client.internal.cluster.Cluster;
 import io.ratiskv.client.internal.codec.KeyRpcs;
-import io.ratiskv.client.internal.support.ClientLog;
 import io.ratiskv.protocol.Request.BodyCase;
 import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -83,36 +79,6 @@ class TransactionRunnerTest {
         assertThat(member.seen(BodyCase.COMMIT)).isEmpty();
     }
 
-    @Test
-    void a_body_that_uses_the_client_directly_is_reported_once_and_others_never() {
-        List<String> warnings = new CopyOnWriteArrayList<>();
-        Logger logger = Logger.getLogger(ClientLog.LOG.getName());
-        Thread own = Thread.currentThread();
-        logger.setFilter(record -> !own.equals(Thread.currentThread()) || !warnings.add(record.getMessage()));
-        try {
-            for (int i = 0; i < 2; i++) {
-                run(tx -> {
-                    tx.put("n", tx.get("n").toString());
-                    return 0;
-                });
-                cluster.call(KeyRpcs.put(Put.of("outside", "0")), OPTIONS).join();
-            }
-            assertThat(warnings).isEmpty();
-
-            for (int i = 0; i < 2; i++) {
-                run(tx -> cluster.call(KeyRpcs.put(Put.of("bypass", "0")), OPTIONS)
-                        .join());
-            }
-            assertThat(warnings).singleElement().asString().contains("not part of the transaction");
-        } finally {
-            logger.setFilter(null);
-        }
-    }
-
-    private void run(TransactionBody<?> body) {
-        new TransactionRunner<>(cluster, OPTIONS, body).run();
-    }
-
     private void park(long nanos) {
         clock.advance(Duration.ofNanos(nanos));
     }
@@ -127,8 +93,8 @@ class TransactionRunnerTest {
                             tx.get("n");
                             tx.put("n", "1");
                             clock.advance(attemptTime);
-                            return cluster.call(KeyRpcs.put(Put.of("n", "0")), OPTIONS)
-                                    .join();
+                            elsewhere(() -> cluster.call(KeyRpcs.put(Put.of("n", "0")), OPTIONS).join());
+                            return 0;
                         },
                         clock::nanoTime,
                         park)

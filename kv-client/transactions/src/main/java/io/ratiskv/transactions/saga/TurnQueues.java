@@ -3,6 +3,7 @@ package io.ratiskv.transactions.saga;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.QueueNotFoundException;
 import io.ratiskv.client.QueueSpec;
+import io.ratiskv.client.internal.support.TransactionThread;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -36,7 +37,7 @@ final class TurnQueues {
     /** A queue that exists needs no permission to create it. */
     private void createIfMissing(String queue) {
         if (db.queues().find(queue).isEmpty()) {
-            db.queues().declare(QueueSpec.of(queue).failuresMax(Names.QUEUE_FAILURES_MAX));
+            TransactionThread.outside(() -> db.queues().declare(QueueSpec.of(queue).failuresMax(Names.QUEUE_FAILURES_MAX)));
         }
         known.add(queue);
     }

@@ -292,6 +292,20 @@ class HttpApiIT {
     }
 
     @Test
+    void a_put_with_if_match_keeps_the_expiry_unless_it_states_another() {
+        String put = "PUT /v1/keys/swapped";
+        String tag = api.ok(put, "{'value': '1', 'ttl': 600}").header("ETag");
+        Instant expiry = db.get("swapped").orElseThrow().expiresAt().orElseThrow();
+
+        api.ok(put, "{'value': '2'}", "If-Match", tag);
+        assertThat(db.get("swapped").orElseThrow().expiresAt()).hasValue(expiry);
+        api.ok(put, "{'value': '3', 'ttl': 6000}", "If-Match", "*");
+        assertThat(db.get("swapped").orElseThrow().expiresAt().orElseThrow()).isAfter(expiry);
+        api.ok(put, "{'value': '4', 'keepTtl': false}", "If-Match", "*");
+        assertThat(db.get("swapped").orElseThrow().expiresAt()).isEmpty();
+    }
+
+    @Test
     void a_key_expires_unless_a_put_of_either_api_replaces_its_time_to_live() {
         String put = "PUT /v1/keys/ttl";
         assertThat(api.call(put, "{'value': '', 'keepTtl': true}").problem()).isEqualTo("404 key-not-found");

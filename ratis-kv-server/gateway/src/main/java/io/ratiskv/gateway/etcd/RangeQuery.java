@@ -63,9 +63,12 @@ final class RangeQuery {
         if (request.getKeysOnly() && !(sortsAfterLimit && request.getSortTarget() == SortTarget.VALUE)) {
             range = range.withKeysOnly();
         }
+        if (limit > 0) {
+            range = range.limit(sortsAfterLimit ? limit + 1 : limit);
+        }
         return sortsAfterLimit
-                ? range.limit(limit == 0 ? 0 : limit + 1)
-                : range.limit(limit).order(new Range.Order(sortBy(), request.getSortOrder() == SortOrder.DESCEND));
+                ? range
+                : range.order(new Range.Order(sortBy(), request.getSortOrder() == SortOrder.DESCEND));
     }
 
     /** A negative maximum excludes every key, and so does 1, because the first write has revision 2. */

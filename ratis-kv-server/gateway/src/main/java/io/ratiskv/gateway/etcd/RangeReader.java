@@ -297,8 +297,8 @@ final class RangeReader {
     }
 
     private static Range next(Range range, RangeResult page) {
-        long left = range.limit() == 0 ? 0 : range.limit() - page.entries().size();
-        return fixedAt(page.revision(), uncounted(range.after(page)).limit(left));
+        Range rest = uncounted(range.after(page));
+        return fixedAt(page.revision(), range.limit() == 0 ? rest : rest.limit(range.limit() - page.entries().size()));
     }
 
     /** Any member that has applied the revision can serve the read. */
@@ -307,9 +307,9 @@ final class RangeReader {
     }
 
     private static Range uncounted(Range range) {
-        Range plain = Range.of(range.keys())
+        Range all = Range.of(range.keys());
+        Range plain = (range.limit() == 0 ? all : all.limit(range.limit()))
                 .atRevision(range.revision())
-                .limit(range.limit())
                 .order(range.order())
                 .modifiedBetween(range.minModRevision(), range.maxModRevision())
                 .createdBetween(range.minCreateRevision(), range.maxCreateRevision())

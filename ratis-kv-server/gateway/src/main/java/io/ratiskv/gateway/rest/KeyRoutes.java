@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Serves the routes of keys. The revision of a key is its entity tag. */
 final class KeyRoutes {
@@ -82,9 +83,12 @@ final class KeyRoutes {
     }
 
     static CompletableFuture<Reply> put(RestCall call) {
-        Put put = CommitRoute.put(
-                call.bytes("key"), call.body().allow("value", "valueBase64", "lease", "ttl", "keepTtl"));
-        return change(call, put)
+        Bytes key = call.bytes("key");
+        Fields json = call.body().allow("value", "valueBase64", "lease", "ttl", "keepTtl");
+        Put put = CommitRoute.put(key, json);
+        // With If-Match, this is a compare-and-set of a key that exists.
+        boolean keeps = call.header(IF_MATCH).isPresent() && Stream.of("lease", "ttl", "keepTtl").noneMatch(json::has);
+        return change(call, keeps ? put.keepingLease() : put)
                 .thenApply(result ->
                         tagged(Reply.json(200, json -> json.int64("revision", result.revision())), result.revision()));
     }

@@ -1,6 +1,7 @@
 package io.ratiskv.spring.internal.cache;
 
 import io.ratiskv.client.Bytes;
+import io.ratiskv.client.internal.support.TransactionThread;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -265,7 +266,7 @@ final class CacheWriter {
     /** Counts the failure of a call to the store, including one that is thrown synchronously. */
     private CompletableFuture<Boolean> call(Supplier<CompletableFuture<Boolean>> call) {
         return CompletableFuture.completedFuture(false)
-                .thenCompose(ready -> call.get())
+                .thenCompose(ready -> TransactionThread.outside(call))
                 .whenComplete((result, failure) -> {
                     if (failure != null) {
                         counters.failed(CacheFailure.ofCall(failure), failure);

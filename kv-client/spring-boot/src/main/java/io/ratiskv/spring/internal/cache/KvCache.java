@@ -2,6 +2,7 @@ package io.ratiskv.spring.internal.cache;
 
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.internal.support.TransactionThread;
 import io.ratiskv.spring.internal.cache.CacheStore.Lookup;
 import java.time.Clock;
 import java.time.Duration;
@@ -280,7 +281,7 @@ final class KvCache implements Cache {
     /** Tries to put the entry, and returns whether another write has come first. */
     private boolean isOvertaken(CacheKey key, CacheEntry entry, Lookup seen) {
         return waits.forWrite(CompletableFuture.completedFuture(key)
-                .thenCompose(same -> store.putIfUnchanged(key, entry, seen))
+                .thenCompose(same -> TransactionThread.outside(() -> store.putIfUnchanged(key, entry, seen)))
                 .handle((stored, failure) -> {
                     if (failure != null) {
                         counters.failed(CacheFailure.ofCall(failure), failure);
@@ -389,7 +390,7 @@ final class KvCache implements Cache {
         return writer.writesOf(key)
                 .thenCompose(written -> writer.isEvictionPending(key)
                         ? CompletableFuture.completedFuture(Lookup.SKIPPED)
-                        : store.read(key))
+                        : TransactionThread.outside(() -> store.read(key)))
                 .orTimeout(waits.timeout().toNanos(), TimeUnit.NANOSECONDS)
                 .exceptionallyAsync(this::readFailed, afterFailure);
     }
