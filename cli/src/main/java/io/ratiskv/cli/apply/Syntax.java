@@ -91,6 +91,9 @@ final class Syntax {
                     ? KeyRange.all().atOrAbove(key(ends[0]))
                     : KeyRange.between(key(ends[0]), key(ends[1]));
         }
+        if (text.equals("*")) {
+            return KeyRange.all();
+        }
         return text.endsWith("*")
                 ? KeyRange.prefix(key(text.substring(0, text.length() - 1)))
                 : KeyRange.key(key(text));

@@ -75,7 +75,7 @@ public final class TxnFormat {
         if (step instanceof Put put) {
             out.append(put.keepsValue() ? "touch " : "put ").append(Quoting.quote(put.key()));
             out.append(put.keepsValue() ? "" : " " + Quoting.quote(put.value()));
-            out.append(put.keepsLease() ? " keep-ttl" : ttl(put.ttl()));
+            out.append(put.keepsLease() && !put.keepsValue() ? " keep-ttl" : ttl(put.ttl()));
             out.append(put.wantsPrevious() ? " prev" : "");
         } else if (step instanceof Add add) {
             out.append("add ").append(Quoting.quote(add.key())).append(' ').append(add.delta());

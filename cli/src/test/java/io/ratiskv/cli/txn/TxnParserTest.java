@@ -205,8 +205,7 @@ final class TxnParserTest {
                         numbers,
                         Arbitraries.integers().between(0, 7))
                 .as((keys, limit, revision, order, min, max, flags) -> {
-                    Range range = Range.of(keys)
-                            .limit(limit)
+                    Range range = (limit == 0 ? Range.of(keys) : Range.of(keys).limit(limit))
                             .atRevision(revision)
                             .order(order)
                             .modifiedBetween(min, max)

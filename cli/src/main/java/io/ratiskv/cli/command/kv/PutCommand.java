@@ -111,7 +111,7 @@ public final class PutCommand extends SessionCommand {
         if (ttl != null) {
             return put.withTtl(ttl);
         }
-        return ignoreLease ? put.keepingLease() : put.withLease(lease);
+        return ignoreLease ? put.keepingLease() : lease == 0 ? put : put.withLease(lease);
     }
 
     private Bytes content() throws IOException {

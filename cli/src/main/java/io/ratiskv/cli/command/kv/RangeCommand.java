@@ -126,8 +126,8 @@ public final class RangeCommand extends SessionCommand {
             case MOD -> Range.SortBy.MOD_REVISION;
             case VALUE -> Range.SortBy.VALUE;
         };
-        Range range = Range.of(keys.range(encoding, false))
-                .limit(limit)
+        Range all = Range.of(keys.range(encoding, false));
+        Range range = (limit == 0 ? all : all.limit(limit))
                 .order(new Range.Order(by, descending))
                 .modifiedBetween(minMod, maxMod)
                 .createdBetween(minCreate, maxCreate);

@@ -154,7 +154,7 @@ final class KeyPages {
         Bytes value = form.bytes("value");
         long shown = form.number("revision");
         CasResult result =
-                shown == 0 ? db.compareAndSet(key, 0, value) : db.compareAndSetKeepingLease(key, shown, value);
+                db.compareAndSet(key, shown, value);
         if (!result.succeeded()) {
             throw changed(result.current());
         }
