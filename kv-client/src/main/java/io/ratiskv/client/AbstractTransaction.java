@@ -50,7 +50,8 @@ public abstract class AbstractTransaction implements Transaction {
     private final ReentrantLock lock = new ReentrantLock();
 
     @SuppressWarnings("this-escape") // it is first called by a read
-    private final SnapshotReads snapshot = new SnapshotReads(ranges -> TransactionThread.outside(() -> readStoreTogether(ranges)));
+    private final SnapshotReads snapshot =
+            new SnapshotReads(ranges -> TransactionThread.outside(() -> readStoreTogether(ranges)));
 
     private final StartedReads started = new StartedReads(snapshot);
 
@@ -201,7 +202,7 @@ public abstract class AbstractTransaction implements Transaction {
 
     @Override
     public void deleteRange(KeyRange keys) {
-        EmptyPrefix.refuse(keys, "delete.prefix", "delete");
+        EmptyPrefix.refuse(keys.start(), keys.end(), "delete.prefix", "delete");
         if (!keys.contains(keys.start())) {
             throw new InvalidArgumentException(
                     "range.end", "the end " + keys.end() + " is not after the start " + keys.start());
@@ -382,7 +383,7 @@ public abstract class AbstractTransaction implements Transaction {
 
     /** Returns the part of a range of which a result shows every key. */
     private static KeyRange covered(Range range, RangeResult result) {
-        return range.boundary(result)
+        return RangeValue.boundary(range, result)
                 .map(key -> range.order().descending()
                         ? range.keys().atOrAbove(key)
                         : range.keys().below(key))

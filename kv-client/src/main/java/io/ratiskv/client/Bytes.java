@@ -83,7 +83,7 @@ public final class Bytes implements Comparable<Bytes> {
                 return new Bytes(end);
             }
         }
-        return KeyRange.TO_THE_LAST;
+        return KeyRangeValue.TO_THE_LAST;
     }
 
     @Override

@@ -1,48 +1,42 @@
 package io.ratiskv.client;
 
-import io.ratiskv.client.internal.local.EmptyPrefix;
-
-import static java.util.Objects.requireNonNull;
-
 /**
  * A request to delete one key or a range of keys. Immutable.
- *
- * @param wantsPrevious whether the result includes the deleted entries
  */
-public record Delete(KeyRange range, boolean wantsPrevious) implements Op {
+public sealed interface Delete extends Op permits DeleteValue {
+    /** Returns the keys. */
+    KeyRange range();
 
-    public Delete {
-        requireNonNull(range, "range");
-        EmptyPrefix.refuse(range, "delete.prefix", "delete");
-    }
+    /** Returns whether the result includes the deleted entries. */
+    boolean wantsPrevious();
 
     /** Returns a request to delete one key. */
-    public static Delete key(String key) {
+    static Delete key(String key) {
         return of(KeyRange.key(key));
     }
 
     /** Returns a request to delete one key. */
-    public static Delete key(byte[] key) {
+    static Delete key(byte[] key) {
         return of(KeyRange.key(key));
     }
 
     /** Returns a request to delete one key. */
-    public static Delete key(Bytes key) {
+    static Delete key(Bytes key) {
         return of(KeyRange.key(key));
     }
 
     /** Returns a request to delete all keys with this prefix, which must not be empty. */
-    public static Delete prefix(String prefix) {
+    static Delete prefix(String prefix) {
         return of(KeyRange.prefix(prefix));
     }
 
     /** Returns a request to delete a range. */
-    public static Delete of(KeyRange range) {
-        return new Delete(range, false);
+    static Delete of(KeyRange range) {
+        return new DeleteValue(range, false);
     }
 
     /** Includes the deleted entries in the result. */
-    public Delete returningPrevious() {
-        return new Delete(range, true);
+    default Delete returningPrevious() {
+        return new DeleteValue(range(), true);
     }
 }

@@ -50,7 +50,7 @@ public record Grant(Verb verb, Optional<KeyRange> range) {
                     "grant.range",
                     verb + (range.isPresent() ? " applies to the whole cluster and takes no range" : " needs a range"));
         }
-        range.ifPresent(keys -> EmptyPrefix.refuse(keys, "grant.range", "grant"));
+        range.ifPresent(keys -> EmptyPrefix.refuse(keys.start(), keys.end(), "grant.range", "grant"));
     }
 
     /** Returns a grant on a range of keys, or of queue and topic names. */

@@ -1,10 +1,7 @@
 package io.ratiskv.client;
 
-import static java.util.Objects.requireNonNull;
-
+import io.ratiskv.client.RangeValue.Draft;
 import io.ratiskv.client.internal.local.Cursor;
-import io.ratiskv.client.internal.local.ViewMapping;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -12,33 +9,54 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request to read one key or a range of keys. Instances are immutable; the methods return modified copies. The bounds
  * of revision filters are inclusive, and 0 means no bound. The limit applies after filtering and sorting.
- *
- * @param limit the maximum number of keys to return; 0 for no limit
- * @param revision the revision to read; 0 for the latest
- * @param consistency the consistency of the read; empty for that of the view or client. It has no effect inside a
- *     transaction
- * @param minRevision the member waits until it has applied this revision; 0 for the view's setting
- * @param waiters see {@link #ofWaiters}
  */
-public record Range(
-        KeyRange keys,
-        long limit,
-        long revision,
-        Order order,
-        boolean keysOnly,
-        boolean countOnly,
-        boolean wantsCount,
-        long minModRevision,
-        long maxModRevision,
-        long minCreateRevision,
-        long maxCreateRevision,
-        Optional<Consistency> consistency,
-        long minRevision,
-        Optional<WaiterSelector> waiters)
-        implements Op {
+public sealed interface Range extends Op permits RangeValue {
+    /** Returns the keys. */
+    KeyRange keys();
+
+    /** Returns the maximum number of keys to return; 0 for no limit. */
+    long limit();
+
+    /** Returns the revision to read; 0 for the latest. */
+    long revision();
+
+    /** Returns the order of the result. */
+    Order order();
+
+    /** Returns whether the result omits the values. */
+    boolean keysOnly();
+
+    /** Returns whether the result has only the number of keys. */
+    boolean countOnly();
+
+    /** See {@link #withCount}. */
+    boolean wantsCount();
+
+    /** See {@link #modifiedBetween}. */
+    long minModRevision();
+
+    /** See {@link #modifiedBetween}. */
+    long maxModRevision();
+
+    /** See {@link #createdBetween}. */
+    long minCreateRevision();
+
+    /** See {@link #createdBetween}. */
+    long maxCreateRevision();
+
+    /**
+     * Returns the consistency of the read; empty for that of the view or client. It has no effect inside a transaction.
+     */
+    Optional<Consistency> consistency();
+
+    /** Returns the revision that the member must have applied; 0 for the view's setting. */
+    long minRevision();
+
+    /** See {@link #ofWaiters}. */
+    Optional<WaiterSelector> waiters();
 
     /** The attribute by which entries are sorted. */
-    public enum SortBy {
+    enum SortBy {
         KEY,
         VERSION,
         CREATE_REVISION,
@@ -50,7 +68,7 @@ public record Range(
      * A sort attribute and direction. Only the two orders by key can be read in pages; for any other, the member scans
      * the whole range and collects the result in memory.
      */
-    public record Order(SortBy by, boolean descending) {
+    record Order(SortBy by, boolean descending) {
         /** Ascending by key, which is the default. */
         public static final Order BY_KEY = new Order(SortBy.KEY, false);
 
@@ -65,54 +83,44 @@ public record Range(
         }
     }
 
-    public Range {
-        requireNonNull(keys, "keys");
-        requireNonNull(order, "order");
-        requireNonNull(consistency, "consistency");
-        requireNonNull(waiters, "waiters");
-        if (limit < 0) {
-            throw new InvalidArgumentException("range.limit", "must not be negative, is " + limit);
-        }
-    }
-
     /** Returns a request to read these keys. */
-    public static Range of(KeyRange keys) {
-        return new Range(
+    static Range of(KeyRange keys) {
+        return new RangeValue(
                 keys, 0, 0, Order.BY_KEY, false, false, false, 0, 0, 0, 0, Optional.empty(), 0, Optional.empty());
     }
 
     /** Returns a request to read one key. */
-    public static Range key(String key) {
+    static Range key(String key) {
         return of(KeyRange.key(key));
     }
 
     /** Returns a request to read one key. */
-    public static Range key(byte[] key) {
+    static Range key(byte[] key) {
         return of(KeyRange.key(key));
     }
 
     /** Returns a request to read one key. */
-    public static Range key(Bytes key) {
+    static Range key(Bytes key) {
         return of(KeyRange.key(key));
     }
 
     /** Returns a request to read all keys with this prefix. */
-    public static Range prefix(String prefix) {
+    static Range prefix(String prefix) {
         return of(KeyRange.prefix(prefix));
     }
 
     /** Returns a request to read all keys with this prefix. */
-    public static Range prefix(byte[] prefix) {
+    static Range prefix(byte[] prefix) {
         return of(KeyRange.prefix(prefix));
     }
 
     /** Returns a request to read the keys from {@code start} (inclusive) to {@code end} (exclusive). */
-    public static Range between(String start, String end) {
+    static Range between(String start, String end) {
         return of(KeyRange.between(start, end));
     }
 
     /** Returns a request to read all keys. */
-    public static Range all() {
+    static Range all() {
         return of(KeyRange.all());
     }
 
@@ -121,14 +129,14 @@ public record Range(
      * only {@link #withKeysOnly} and the upper bound of {@link #createdBetween} apply. In a transaction, it is
      * an ordinary read of {@link WaiterSelector#keys}.
      */
-    public static Range ofWaiters(WaiterSelector selector) {
+    static Range ofWaiters(WaiterSelector selector) {
         return of(selector.keys())
                 .consistency(Consistency.LINEARIZABLE)
                 .with(draft -> draft.waiters = Optional.of(selector));
     }
 
     /** Returns the same request for other keys, which it reads whether they are waiters or not. */
-    public Range over(KeyRange newKeys) {
+    default Range over(KeyRange newKeys) {
         return with(draft -> {
             draft.keys = newKeys;
             draft.waiters = Optional.empty();
@@ -136,25 +144,25 @@ public record Range(
     }
 
     /** See {@link #atOrAbove(Bytes)}. */
-    public Range atOrAbove(String key) {
+    default Range atOrAbove(String key) {
         return atOrAbove(Bytes.of(key));
     }
 
     /**
      * Narrows the range to {@code key} and greater keys, in either direction. See {@link KeyRange#atOrAbove(Bytes)}.
      */
-    public Range atOrAbove(Bytes key) {
-        return over(keys.atOrAbove(key));
+    default Range atOrAbove(Bytes key) {
+        return over(keys().atOrAbove(key));
     }
 
     /** See {@link #below(Bytes)}. */
-    public Range below(String key) {
+    default Range below(String key) {
         return below(Bytes.of(key));
     }
 
     /** Narrows the range to the keys less than {@code key}, in either direction. See {@link KeyRange#below(Bytes)}. */
-    public Range below(Bytes key) {
-        return over(keys.below(key));
+    default Range below(Bytes key) {
+        return over(keys().below(key));
     }
 
     /**
@@ -162,7 +170,7 @@ public record Range(
      *
      * @throws InvalidArgumentException if it is less than 1
      */
-    public Range limit(long newLimit) {
+    default Range limit(long newLimit) {
         if (newLimit < 1) {
             throw new InvalidArgumentException(
                     "range.limit", "must be at least 1, is " + newLimit + "; to read all keys, omit the limit");
@@ -171,12 +179,12 @@ public record Range(
     }
 
     /** Reads the state at this revision; 0 for the latest. */
-    public Range atRevision(long newRevision) {
+    default Range atRevision(long newRevision) {
         return with(draft -> draft.revision = newRevision);
     }
 
     /** Sets the order of the result. */
-    public Range order(Order newOrder) {
+    default Range order(Order newOrder) {
         return with(draft -> draft.order = newOrder);
     }
 
@@ -185,17 +193,17 @@ public record Range(
      * and the member reads only as far as the limit. In a {@link Txn}, the
      * result is the same, but the member scans the whole range.
      */
-    public Range descending() {
-        return order(Order.descending(order.by()));
+    default Range descending() {
+        return order(Order.descending(order().by()));
     }
 
     /** Omits the values from the result. */
-    public Range withKeysOnly() {
+    default Range withKeysOnly() {
         return with(draft -> draft.keysOnly = true);
     }
 
     /** Requests only the number of keys. */
-    public Range withCountOnly() {
+    default Range withCountOnly() {
         return with(draft -> draft.countOnly = true);
     }
 
@@ -203,12 +211,12 @@ public record Range(
      * Also requests the number of keys in the whole range, regardless of the limit and filters. The member scans the
      * range to count them.
      */
-    public Range withCount() {
+    default Range withCount() {
         return with(draft -> draft.wantsCount = true);
     }
 
     /** Selects only keys whose modification revision is between these bounds, inclusive; 0 means no bound. */
-    public Range modifiedBetween(long min, long max) {
+    default Range modifiedBetween(long min, long max) {
         return with(draft -> {
             draft.minModRevision = min;
             draft.maxModRevision = max;
@@ -216,7 +224,7 @@ public record Range(
     }
 
     /** Selects only keys whose creation revision is between these bounds, inclusive; 0 means no bound. */
-    public Range createdBetween(long min, long max) {
+    default Range createdBetween(long min, long max) {
         return with(draft -> {
             draft.minCreateRevision = min;
             draft.maxCreateRevision = max;
@@ -224,12 +232,12 @@ public record Range(
     }
 
     /** Sets the consistency of this read, overriding that of the view or client. */
-    public Range consistency(Consistency newConsistency) {
+    default Range consistency(Consistency newConsistency) {
         return with(draft -> draft.consistency = Optional.of(newConsistency));
     }
 
     /** Makes the read reflect at least this revision, such as that of a write by another service. */
-    public Range minRevision(long newMinRevision) {
+    default Range minRevision(long newMinRevision) {
         return with(draft -> draft.minRevision = newMinRevision);
     }
 
@@ -239,8 +247,9 @@ public record Range(
      *
      * @throws IllegalStateException if {@code page} is the last one, or the order is not by key
      */
-    public Range after(RangeResult page) {
-        Bytes boundary = boundary(page).orElseThrow(() -> new IllegalStateException("the page has no next key"));
+    default Range after(RangeResult page) {
+        Bytes boundary = RangeValue.boundary(this, page)
+                .orElseThrow(() -> new IllegalStateException("the page has no next key"));
         return beyond(boundary).atRevision(page.revision());
     }
 
@@ -251,9 +260,9 @@ public record Range(
      *
      * @throws InvalidArgumentException if the order is not by key
      */
-    public Optional<String> cursorAfter(RangeResult page) {
+    default Optional<String> cursorAfter(RangeResult page) {
         requireKeyOrder();
-        return boundary(page).map(key -> new Cursor(order.descending(), key).toString());
+        return RangeValue.boundary(this, page).map(key -> new Cursor(order().descending(), key).toString());
     }
 
     /**
@@ -267,112 +276,36 @@ public record Range(
      * @throws InvalidArgumentException if the cursor is malformed or belongs to another range or direction, or if the
      *     order is not by key
      */
-    public Range afterCursor(@Nullable String cursor) {
+    default Range afterCursor(@Nullable String cursor) {
         requireKeyOrder();
         if (cursor == null || cursor.isEmpty()) {
             return this;
         }
         Cursor parsed = Cursor.parse(cursor);
-        if (parsed.descending() != order.descending()) {
+        if (parsed.descending() != order().descending()) {
             throw new InvalidArgumentException(
                     "cursor", "belongs to the opposite direction; call descending() before afterCursor, or on neither");
         }
         Bytes boundary = parsed.boundary();
-        if (!keys.contains(boundary) || (order.descending() && boundary.equals(keys.start()))) {
+        if (!keys().contains(boundary) || (order().descending() && boundary.equals(keys().start()))) {
             throw new InvalidArgumentException("cursor", "belongs to another range; start again at the first page");
         }
-        return keys.isSingleKey() ? this : beyond(boundary);
-    }
-
-    /** The keys below the boundary are on one side of the page break, and all others on the other side. */
-    Optional<Bytes> boundary(RangeResult page) {
-        if (!order.equals(Order.descending(SortBy.KEY))) {
-            return page.nextKey();
-        }
-        List<KeyValue> entries = page.entries();
-        return page.more() && !entries.isEmpty()
-                ? Optional.of(entries.get(entries.size() - 1).key())
-                : Optional.empty();
+        return keys().isSingleKey() ? this : beyond(boundary);
     }
 
     private Range beyond(Bytes boundary) {
-        return over(order.descending() ? keys.below(boundary) : new KeyRange(boundary, keys.end()));
+        return over(order().descending() ? keys().below(boundary) : KeyRange.of(boundary, keys().end()));
     }
 
     private void requireKeyOrder() {
-        if (order.by() != SortBy.KEY) {
-            throw new InvalidArgumentException("range.order", "a cursor needs an order by key, not " + order);
+        if (order().by() != SortBy.KEY) {
+            throw new InvalidArgumentException("range.order", "a cursor needs an order by key, not " + order());
         }
-    }
-
-    /** Returns the request to the store. An entry of a view needs a value, even if its codec has no empty one. */
-    Range storedBy(ViewMapping<?, ?> view) {
-        Range stored = view.prefix().isEmpty() ? this : over(view.stored(keys));
-        return keysOnly && !view.decodes(Bytes.EMPTY) ? stored.with(draft -> draft.keysOnly = false) : stored;
     }
 
     private Range with(Consumer<Draft> change) {
         Draft draft = new Draft(this);
         change.accept(draft);
         return draft.done();
-    }
-
-    /** A mutable copy, from which the modified instance is built. */
-    private static final class Draft {
-        private KeyRange keys;
-        private long limit;
-        private long revision;
-        private Order order;
-        private boolean keysOnly;
-        private boolean countOnly;
-        private boolean wantsCount;
-        private long minModRevision;
-        private long maxModRevision;
-        private long minCreateRevision;
-        private long maxCreateRevision;
-        private Optional<Consistency> consistency;
-        private long minRevision;
-        private Optional<WaiterSelector> waiters;
-
-        Draft(Range range) {
-            keys = range.keys;
-            limit = range.limit;
-            revision = range.revision;
-            order = range.order;
-            keysOnly = range.keysOnly;
-            countOnly = range.countOnly;
-            wantsCount = range.wantsCount;
-            minModRevision = range.minModRevision;
-            maxModRevision = range.maxModRevision;
-            minCreateRevision = range.minCreateRevision;
-            maxCreateRevision = range.maxCreateRevision;
-            consistency = range.consistency;
-            minRevision = range.minRevision;
-            waiters = range.waiters;
-        }
-
-        Range done() {
-            return new Range(
-                    keys,
-                    limit,
-                    revision,
-                    order,
-                    keysOnly,
-                    countOnly,
-                    wantsCount,
-                    minModRevision,
-                    maxModRevision,
-                    minCreateRevision,
-                    maxCreateRevision,
-                    consistency,
-                    minRevision,
-                    waiters);
-        }
-    }
-
-    // A transaction looks up each of its reads several times, and the other components rarely tell ranges apart.
-    @Override
-    public int hashCode() {
-        return 31 * (31 * keys.start().hashCode() + keys.end().hashCode()) + Long.hashCode(31 * revision + limit);
     }
 }

@@ -158,12 +158,12 @@ public final class TypedKv<K, V> {
 
     /** Returns the entries of a range as a stream, which fetches pages on demand. */
     public Stream<Entry<K, V>> scan(Range range) {
-        return kv.scan(range.storedBy(mapping)).map(found -> entryOf(mapping, found));
+        return kv.scan(RangeValue.storedBy(range, mapping)).map(found -> entryOf(mapping, found));
     }
 
     /** Reads one page, whose size is the limit of the range. See {@link Range#afterCursor}. */
     public Page<Entry<K, V>> page(Range range) {
-        return pageOf(mapping, range, kv.range(range.storedBy(mapping)));
+        return pageOf(mapping, range, kv.range(RangeValue.storedBy(range, mapping)));
     }
 
     static <K, V> Page<Entry<K, V>> pageOf(ViewMapping<K, V> view, Range range, RangeResult found) {

@@ -146,16 +146,17 @@ public final class TypedTransaction<K, V> {
 
     /** Returns the entries of a range; see {@link Transaction#scan}. */
     public Stream<Entry<K, V>> scan(Range range) {
-        return tx.scan(range.storedBy(mapping)).map(found -> TypedKv.entryOf(mapping, found));
+        return tx.scan(RangeValue.storedBy(range, mapping)).map(found -> TypedKv.entryOf(mapping, found));
     }
 
     /** Reads one page, whose size is the limit of the range. See {@link Range#afterCursor}. */
     public Page<Entry<K, V>> page(Range range) {
-        return TypedKv.pageOf(mapping, range, tx.range(range.storedBy(mapping)));
+        return TypedKv.pageOf(mapping, range, tx.range(RangeValue.storedBy(range, mapping)));
     }
 
     /** Starts a {@link #page} without waiting; see {@link Transaction#getAsync(Bytes)}. */
     public CompletableFuture<Page<Entry<K, V>>> pageAsync(Range range) {
-        return tx.rangeAsync(range.storedBy(mapping)).thenApply(found -> TypedKv.pageOf(mapping, range, found));
+        return tx.rangeAsync(RangeValue.storedBy(range, mapping))
+                .thenApply(found -> TypedKv.pageOf(mapping, range, found));
     }
 }

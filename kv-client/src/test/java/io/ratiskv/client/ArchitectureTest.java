@@ -30,6 +30,7 @@ import io.ratiskv.client.internal.support.ClientLog;
 import io.ratiskv.client.internal.support.Locks;
 import io.ratiskv.client.internal.support.Refusals;
 import io.ratiskv.client.internal.support.SharedValues;
+import io.ratiskv.client.internal.support.TransactionThread;
 import io.ratiskv.testing.WithoutTests;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -105,8 +106,8 @@ class ArchitectureTest {
             .that()
             .resideInAPackage("io.ratiskv.client.cache")
             .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(INTERNAL + "..");
+            .dependOnClassesThat(resideInAPackage(INTERNAL + "..")
+                    .and(DescribedPredicate.not(JavaClass.Predicates.type(TransactionThread.class))));
 
     @ArchTest
     static final ArchRule the_client_does_not_depend_on_the_server_or_ratis =
@@ -166,7 +167,12 @@ class ArchitectureTest {
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage("io.ratiskv.client.recipes", "java..", "org.jspecify..")
                     .or(JavaClass.Predicates.belongToAnyOf(
-                            RecipeSupport.class, KnownGrants.class, SharedValues.class, Locks.class, Refusals.class))
+                            RecipeSupport.class,
+                            KnownGrants.class,
+                            SharedValues.class,
+                            Locks.class,
+                            Refusals.class,
+                            TransactionThread.class))
                     .or(resideInAPackage("io.ratiskv.client").and(modifier(JavaModifier.PUBLIC))));
 
     @ArchTest
@@ -182,6 +188,7 @@ class ArchitectureTest {
                             "org.jspecify..")
                     .or(resideInAPackage("io.ratiskv.client").and(modifier(JavaModifier.PUBLIC))));
 
+    /** The record that implements a sealed interface has to be in its package. */
     @ArchTest
     static final ArchRule the_api_package_holds_no_implementation_classes = classes()
             .that()
@@ -190,6 +197,8 @@ class ArchitectureTest {
             .areTopLevelClasses()
             .and()
             .doNotHaveSimpleName("package-info")
+            .and()
+            .doNotBelongToAnyOf(KeyRangeValue.class, RangeValue.class, DeleteValue.class)
             .should()
             .bePublic();
 

@@ -187,7 +187,7 @@ class BatchedReadsTest {
         db.transactWithoutResult(tx -> started.add(tx.getAsync("a").thenAccept(found -> {
             String value = found.orElseThrow().valueText();
             if (value.equals("1")) {
-elsewhere(() -> db.put("a", "2"));
+                elsewhere(() -> db.put("a", "2"));
             }
             tx.put("copy", value);
         })));

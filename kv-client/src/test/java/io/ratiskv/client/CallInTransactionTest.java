@@ -1,9 +1,9 @@
 package io.ratiskv.client;
 
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.ratiskv.client.cache.NearCache;
@@ -44,6 +44,7 @@ class CallInTransactionTest {
     }
 
     @Test
+    @SuppressWarnings("FutureReturnValueIgnored") // the calls are refused before they return a future
     void a_call_on_the_same_client_is_refused_before_it_has_an_effect() {
         List<Supplier<?>> calls = List.of(
                 () -> db.put("a", "1"),
@@ -63,7 +64,7 @@ class CallInTransactionTest {
     }
 
     @Test
-@SuppressWarnings("FutureReturnValueIgnored") // the transaction waits for these stages
+    @SuppressWarnings("FutureReturnValueIgnored") // the transaction waits for these stages
     void a_stage_of_a_read_is_refused_on_whichever_thread_the_client_runs_it() {
         assertRefused(tx -> tx.getAsync("a").thenRun(() -> db.put("a", "1")));
         assertRefused(tx -> tx.getAsync("a").thenRunAsync(() -> db.put("a", "1")));

@@ -159,7 +159,7 @@ class RebuiltClusterTest extends HistoryFixture {
             seen.add(tx.get("k").orElseThrow().valueText());
             if (seen.size() == 1) {
                 rebuild(next);
-elsewhere(() -> db.get("k"));
+                elsewhere(() -> db.get("k"));
             }
             tx.put("copy", seen.get(seen.size() - 1));
             return true;

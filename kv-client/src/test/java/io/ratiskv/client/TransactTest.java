@@ -70,7 +70,8 @@ class TransactTest {
         db.compareAndSet("a", created, "2");
         db.compareAndSet("a", "2", "3");
         long swapped = db.async().compareAndSet("a", "3", "4").join().revision();
-        assertThat(db.view(Codec.TEXT, Codec.TEXT).compareAndSet("a", swapped, "5")).isTrue();
+        assertThat(db.view(Codec.TEXT, Codec.TEXT).compareAndSet("a", swapped, "5"))
+                .isTrue();
 
         assertThat(member.seen(BodyCase.TXN))
                 .extracting(request -> request.getTxn().getSuccess(0).getPut().getIgnoreLease())
@@ -348,7 +349,11 @@ class TransactTest {
         for (Bytes key : List.of(deleted, missing)) {
             assertThatThrownBy(() -> tx.putKeepingLease(key, Bytes.of("2"))).isInstanceOf(KeyNotFoundException.class);
         }
-        assertThat(tx.writes()).containsExactly(Put.of("a", "2"), Delete.key(deleted), Put.touch(missing).withTtl(TIMEOUT));
+        assertThat(tx.writes())
+                .containsExactly(
+                        Put.of("a", "2"),
+                        Delete.key(deleted),
+                        Put.touch(missing).withTtl(TIMEOUT));
     }
 
     @Test
@@ -431,7 +436,7 @@ class TransactTest {
         db.put("b", "1");
         String seen = db.transact(tx -> {
             String a = tx.get("a").orElseThrow().valueText();
-elsewhere(() -> db.put("b", "2"));
+            elsewhere(() -> db.put("b", "2"));
             return a + tx.get("b").orElseThrow().valueText();
         });
         assertThat(seen).isEqualTo("11");

@@ -112,7 +112,7 @@ class TransactionModelTest {
                     int limit = random.nextInt(4);
                     boolean descending = random.nextBoolean();
                     Range ordered = descending ? Range.of(keys).descending() : Range.of(keys);
-Range range = limit == 0 ? ordered : ordered.limit(limit);
+                    Range range = limit == 0 ? ordered : ordered.limit(limit);
                     List<String> all = text(descending ? part.descendingMap() : part);
                     reads.add(tx.rangeAsync(range).thenApply(found -> found.entries().stream()));
                     seen.add(limit == 0 ? all : all.stream().limit(limit).toList());

@@ -59,7 +59,7 @@ class UnfinishedBodyTest {
     }
 
     @Test
-@SuppressWarnings("FutureReturnValueIgnored") // the transaction waits for these stages
+    @SuppressWarnings("FutureReturnValueIgnored") // the transaction waits for these stages
     void the_commit_waits_for_a_stage_of_a_read_that_the_body_does_not_return() {
         db.transactWithoutResult(tx -> tx.getAsync("a")
                 .thenCombine(slowRate(), (found, rate) -> rate)
@@ -68,7 +68,7 @@ class UnfinishedBodyTest {
     }
 
     @Test
-@SuppressWarnings("FutureReturnValueIgnored") // the transaction waits for these stages
+    @SuppressWarnings("FutureReturnValueIgnored") // the transaction waits for these stages
     void the_commit_waits_for_any_returned_future_and_for_a_future_that_is_its_value() {
         db.transact(tx -> slowRate().thenAccept(rate -> tx.add("n/stage", rate)));
         db.transact(tx -> slowRate().thenApply(first -> slowRate().thenAccept(rate -> tx.add("n/nested", rate))));
@@ -143,10 +143,11 @@ class UnfinishedBodyTest {
     void a_late_failure_of_a_stage_of_a_read_fails_the_transaction() {
         Thread caller = Thread.currentThread();
         assertThatThrownBy(() -> db.transact(tx -> tx.getAsync("a").thenRunAsync(() -> {
-            await().until(() -> Stream.of(caller.getStackTrace())
-                    .anyMatch(frame -> frame.getMethodName().equals("awaitChange")));
-            throw new IllegalStateException("no rate");
-        }))).hasMessage("no rate");
+                    await().until(() -> Stream.of(caller.getStackTrace())
+                            .anyMatch(frame -> frame.getMethodName().equals("awaitChange")));
+                    throw new IllegalStateException("no rate");
+                })))
+                .hasMessage("no rate");
     }
 
     @Test

@@ -137,7 +137,7 @@ class WatchTest extends TwoMembers {
     @Test
     void a_permanent_error_ends_the_watch_with_its_exception() {
         assertThatThrownBy(() -> db.watch(Watch.key(""))).isInstanceOf(InvalidArgumentException.class);
-        assertThatThrownBy(() -> db.watch(Watch.of(new KeyRange(Bytes.of("b"), Bytes.of("a")))))
+        assertThatThrownBy(() -> db.watch(Watch.of(KeyRange.of(Bytes.of("b"), Bytes.of("a")))))
                 .isInstanceOfSatisfying(
                         InvalidArgumentException.class,
                         e -> assertThat(e.field()).isEqualTo("watch.range_end"));

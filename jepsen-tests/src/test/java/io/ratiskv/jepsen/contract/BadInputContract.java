@@ -118,7 +118,7 @@ interface BadInputContract extends ContractFixture {
 
     @Test
     default void inverted_ranges_and_invalid_arguments_are_rejected() {
-        KeyRange inverted = new KeyRange(Bytes.of(key("b")), Bytes.of(key("a")));
+        KeyRange inverted = KeyRange.of(Bytes.of(key("b")), Bytes.of(key("a")));
         refused(InvalidArgumentException.class, () -> KeyRange.between(key("b"), key("a")));
         assertThat(refused(InvalidArgumentException.class, () -> db().range(Range.of(inverted)))
                         .field())

@@ -161,7 +161,8 @@ interface KeysContract extends ContractFixture {
             db().put(key(name), name);
         }
         long before = revision();
-        DeleteResult deleted = db().delete(new Delete(KeyRange.between(key("a"), key("c")), true));
+        DeleteResult deleted =
+                db().delete(Delete.of(KeyRange.between(key("a"), key("c"))).returningPrevious());
         assertThat(deleted.deleted()).isEqualTo(2);
         assertThat(deleted.revision()).isEqualTo(before + 1);
         assertThat(deleted.previous()).extracting(KeyValue::valueText).containsExactly("a", "b");

@@ -62,8 +62,8 @@ public final class KvLockProvider implements ExtensibleLockProvider {
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
         String key = prefix + configuration.getName();
         try {
-            Optional<KeyValue> found =
-                    TransactionThread.outside(() -> client.withConsistency(Consistency.LINEARIZABLE).get(key));
+            Optional<KeyValue> found = TransactionThread.outside(
+                    () -> client.withConsistency(Consistency.LINEARIZABLE).get(key));
             if (found.isPresent() && isHeld(found.get())) {
                 return Optional.empty();
             }
@@ -109,11 +109,12 @@ public final class KvLockProvider implements ExtensibleLockProvider {
     /** In the background: the lease holds no lock that is in use, and expires by itself otherwise. */
     private void revoke(long lease) {
         if (lease != 0) {
-            TransactionThread.outside(() -> client.async().leases().revoke(lease)).whenComplete((deleted, failure) -> {
-                if (failure != null) {
-                    LOG.debug("Lease {} was not revoked and is left to expire", lease, failure);
-                }
-            });
+            TransactionThread.outside(() -> client.async().leases().revoke(lease))
+                    .whenComplete((deleted, failure) -> {
+                        if (failure != null) {
+                            LOG.debug("Lease {} was not revoked and is left to expire", lease, failure);
+                        }
+                    });
         }
     }
 

@@ -129,8 +129,8 @@ public final class KvLockRegistry implements LockRegistry<Lock> {
     private boolean isRevoked(FencedLock lock) {
         Range own = Range.key(lock.key()).withKeysOnly().consistency(Consistency.LINEARIZABLE);
         try {
-            return TransactionThread.outside(() -> client.withDeadline(CONFIRMATION_TIMEOUT)
-                    .range(own))
+            return TransactionThread.outside(
+                            () -> client.withDeadline(CONFIRMATION_TIMEOUT).range(own))
                     .entries()
                     .isEmpty();
         } catch (KvException failure) {

@@ -56,7 +56,9 @@ public final class AtomicCounter {
      * @throws NumberFormatException if the key does not hold a number
      */
     public long get() {
-        return TransactionThread.outside(() -> db.range(Range.key(key).consistency(Consistency.LINEARIZABLE))).entries().stream()
+        return TransactionThread.outside(() -> db.range(Range.key(key).consistency(Consistency.LINEARIZABLE)))
+                .entries()
+                .stream()
                 .findFirst()
                 .map(AtomicCounter::number)
                 .orElse(0L);
@@ -114,7 +116,8 @@ public final class AtomicCounter {
         Compare exists = Compare.modRevision(KeyRange.key(key)).greaterThan(0);
         Compare unleased = Compare.lease(key.utf8()).equalTo(0);
         try {
-            TransactionThread.outside(() -> db.txn(Txn.when(exists, unleased).then(put.keepingLease()).otherwise(put)));
+            TransactionThread.outside(() ->
+                    db.txn(Txn.when(exists, unleased).then(put.keepingLease()).otherwise(put)));
         } catch (PermissionDeniedException notApplied) {
             // The comparisons read the key, but a user who may only write it can set the counter too.
             TransactionThread.outside(() -> db.put(put));

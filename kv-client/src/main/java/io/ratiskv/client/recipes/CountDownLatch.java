@@ -44,12 +44,15 @@ public final class CountDownLatch {
         if (count < 0) {
             throw new InvalidArgumentException("count", "must not be negative, is " + count);
         }
-        return TransactionThread.outside(() -> db.putIfAbsent(key, Bytes.of(Long.toString(count)))).succeeded();
+        return TransactionThread.outside(() -> db.putIfAbsent(key, Bytes.of(Long.toString(count))))
+                .succeeded();
     }
 
     /** Returns the remaining count; empty if the latch does not exist. */
     public OptionalLong count() {
-        return TransactionThread.outside(() -> db.range(Range.key(key).consistency(Consistency.LINEARIZABLE))).entries().stream()
+        return TransactionThread.outside(() -> db.range(Range.key(key).consistency(Consistency.LINEARIZABLE)))
+                .entries()
+                .stream()
                 .findFirst()
                 .map(entry -> OptionalLong.of(number(entry)))
                 .orElseGet(OptionalLong::empty);

@@ -122,14 +122,18 @@ public final class DoubleBarrier {
                 .findFirst()
                 .orElse(0);
         round.set(last);
-        if (waiter.revision() > last && arrivals(now).filter(arrival -> arrival > last).count() >= members) {
+        if (waiter.revision() > last
+                && arrivals(now).filter(arrival -> arrival > last).count() >= members) {
             // The first participant that sees the full count records it, so that later departures do not matter.
             // Without its own key, this one may have paused for a whole round.
             Compare present = Compare.createRevision(KeyRange.key(waiter.key())).equalTo(waiter.revision());
             TxnResult begun = db.txn(Txn.when(isRound(last), present)
                     .then(Put.of(ready, Bytes.EMPTY))
                     .otherwise(Range.key(ready)));
-            round.set(begun.succeeded() ? begun.revision() : begun.get(0).map(KeyValue::modRevision).orElse(0L));
+            round.set(
+                    begun.succeeded()
+                            ? begun.revision()
+                            : begun.get(0).map(KeyValue::modRevision).orElse(0L));
         }
         return waiter.revision() < round.get() ? Optional.of(Waiter.Turn.FIRST) : Optional.empty();
     }

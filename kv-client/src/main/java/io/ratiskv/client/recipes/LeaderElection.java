@@ -69,7 +69,8 @@ public final class LeaderElection {
 
     /** Returns the current leader, or empty if there is none. The read is linearizable. */
     public Optional<Leader> leader() {
-        return TransactionThread.outside(() -> queue.blockers().first(queue.db())).map(LeaderElection::leader);
+        return TransactionThread.outside(() -> queue.blockers().first(queue.db()))
+                .map(LeaderElection::leader);
     }
 
     /**

@@ -213,7 +213,8 @@ public final class Registration implements AutoCloseable {
             Lease last = lease();
             if (last != null) {
                 // Overwrites only its own entry, because another instance may have taken over the id.
-                TransactionThread.outside(() -> db.txn(Txn.when(isOwn()).then(Put.of(key, newPayload).withLease(last.id()))));
+                TransactionThread.outside(() ->
+                        db.txn(Txn.when(isOwn()).then(Put.of(key, newPayload).withLease(last.id()))));
             }
         } catch (LeaseNotFoundException lost) {
             // The lease keeper detects the loss too, and the next registration uses the new payload.

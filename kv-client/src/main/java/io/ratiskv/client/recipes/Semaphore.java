@@ -56,8 +56,7 @@ public final class Semaphore {
 
     /** Sets the number of permits unless it is already set, and returns the number in effect. */
     public int init(int permits) {
-        return TransactionThread.outside(() -> queue.db()
-                .putIfAbsent(total, number(permits)))
+        return TransactionThread.outside(() -> queue.db().putIfAbsent(total, number(permits)))
                 .current()
                 .map(Semaphore::number)
                 .orElse(permits);
@@ -70,7 +69,9 @@ public final class Semaphore {
 
     /** Returns the total number of permits, including those that are held; 0 if it was never set. */
     public int permits() {
-        return TransactionThread.outside(() -> queue.db().range(Range.key(total).consistency(Consistency.LINEARIZABLE))).entries().stream()
+        return TransactionThread.outside(() -> queue.db().range(Range.key(total).consistency(Consistency.LINEARIZABLE)))
+                .entries()
+                .stream()
                 .findFirst()
                 .map(Semaphore::number)
                 .orElse(0);

@@ -61,7 +61,8 @@ public final class ServiceRegistry {
 
     /** See {@link #register(String, String, String)}. */
     public Registration register(String service, String id, Bytes payload) {
-        return TransactionThread.outside(() -> Registration.open(db, Bytes.of(prefix(service) + WaitQueue.checkedName(id)), ttl, payload));
+        return TransactionThread.outside(
+                () -> Registration.open(db, Bytes.of(prefix(service) + WaitQueue.checkedName(id)), ttl, payload));
     }
 
     /** Returns the current instances of a service, sorted by id. */
@@ -84,8 +85,7 @@ public final class ServiceRegistry {
 
     /** Returns the services that have an instance, sorted by name. This needs to read the whole registry. */
     public List<String> services() {
-        return read(name + "/")
-                .stream()
+        return read(name + "/").stream()
                 .map(ServiceInstance::service)
                 .distinct()
                 .sorted()

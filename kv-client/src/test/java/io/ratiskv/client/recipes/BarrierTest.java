@@ -1,7 +1,7 @@
 package io.ratiskv.client.recipes;
 
-import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -114,7 +114,9 @@ class BarrierTest {
         bob.pause();
 
         DoubleBarrier restarted = barrier(db.client("carol"));
-        assertThat(restarted.enter(SOON)).as("beside the keys of the crashed ones").isFalse();
+        assertThat(restarted.enter(SOON))
+                .as("beside the keys of the crashed ones")
+                .isFalse();
         db.pass(TTL);
         assertThat(restarted.enter(SOON)).isFalse();
 

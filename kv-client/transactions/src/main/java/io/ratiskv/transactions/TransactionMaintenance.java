@@ -196,7 +196,7 @@ final class TransactionMaintenance implements AutoCloseable {
             if (store.get(keys.process(process)).isEmpty()) {
                 deleteOlder(own, System.currentTimeMillis() - age.toMillis());
             }
-            left = new KeyRange(own.end(), left.end());
+            left = KeyRange.of(own.end(), left.end());
             first = store.range(Range.of(left).limit(1)).entries();
         }
     }

@@ -343,7 +343,8 @@ public final class Transactions implements AutoCloseable {
         try {
             T result = work.call(outer);
             outer.await(result);
-            BodyResult.failure(result).ifPresent(e -> outer.rollBack("a nested block has returned a failed future: " + e));
+            BodyResult.failure(result)
+                    .ifPresent(e -> outer.rollBack("a nested block has returned a failed future: " + e));
             returned = true;
             return result;
         } finally {

@@ -158,7 +158,7 @@ final class TransactionsTest {
     }
 
     @Test
-@SuppressWarnings("FutureReturnValueIgnored") // the transaction waits for these stages
+    @SuppressWarnings("FutureReturnValueIgnored") // the transaction waits for these stages
     void the_commit_waits_for_the_stages_that_a_block_has_started_or_returned() {
         Executor slow = CompletableFuture.delayedExecutor(30, TimeUnit.MILLISECONDS);
         try (Transactions tx = Transactions.of(db, "shop")) {
@@ -166,7 +166,8 @@ final class TransactionsTest {
             tx.call(t -> CompletableFuture.runAsync(() -> t.put("stage/returned", "1"), slow));
             tx.run(outer -> tx.call(t -> CompletableFuture.runAsync(() -> t.put("stage/nested", "1"), slow)));
         }
-        assertThat(db.getAll(List.of("stage/started", "stage/returned", "stage/nested"))).hasSize(3);
+        assertThat(db.getAll(List.of("stage/started", "stage/returned", "stage/nested")))
+                .hasSize(3);
     }
 
     @Test
@@ -192,7 +193,9 @@ final class TransactionsTest {
                     .hasCause(failure);
             assertThatThrownBy(() -> tx.run(outer -> {
                         outer.put("half", "1");
-                        assertThat(tx.<CompletableFuture<String>, RuntimeException>call(t -> CompletableFuture.failedFuture(failure))).isDone();
+                        assertThat(tx.<CompletableFuture<String>, RuntimeException>call(
+                                        t -> CompletableFuture.failedFuture(failure)))
+                                .isDone();
                     }))
                     .isInstanceOf(RolledBackException.class);
             try {

@@ -63,8 +63,7 @@ final class AccessMessages {
             case VERB_UNSPECIFIED, UNRECOGNIZED -> Grant.Verb.OTHER;
         };
         return verb.isRanged()
-                ? Grant.of(
-                        verb, new KeyRange(Responses.bytes(message.getKey()), Responses.bytes(message.getRangeEnd())))
+                ? Grant.of(verb, KeyRange.of(Responses.bytes(message.getKey()), Responses.bytes(message.getRangeEnd())))
                 : Grant.of(verb);
     }
 

@@ -156,7 +156,7 @@ public final class AdminRpcs {
 
     /** Protects a range, or removes its protection if {@code remove} is set. */
     public static Rpc<ProtectResult> protect(KeyRange keys, boolean remove) {
-        EmptyPrefix.refuse(keys, "protect.key", remove ? "unprotect" : "protect");
+        EmptyPrefix.refuse(keys.start(), keys.end(), "protect.key", remove ? "unprotect" : "protect");
         return Rpc.write(
                 request -> request.setProtect(ProtectRequest.newBuilder()
                         .setKey(Requests.key("protect.key", keys.start()))
@@ -171,7 +171,7 @@ public final class AdminRpcs {
                 Response::hasProtectedRanges,
                 response -> response.getProtectedRanges().getRangesList().stream()
                         .map(range -> new ProtectedRange(
-                                new KeyRange(Responses.bytes(range.getKey()), Responses.bytes(range.getRangeEnd())),
+                                KeyRange.of(Responses.bytes(range.getKey()), Responses.bytes(range.getRangeEnd())),
                                 range.getNewestToken()))
                         .toList());
     }

@@ -366,7 +366,7 @@ public final class Responses {
                 watch.getRemote(),
                 watch.getClientName(),
                 watch.getName(),
-                new KeyRange(bytes(watch.getKey()), bytes(watch.getRangeEnd())),
+                KeyRange.of(bytes(watch.getKey()), bytes(watch.getRangeEnd())),
                 watch.getRevision(),
                 watch.getLag(),
                 watch.getSynced(),

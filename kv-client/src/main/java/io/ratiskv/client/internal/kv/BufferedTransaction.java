@@ -210,8 +210,8 @@ public final class BufferedTransaction extends AbstractTransaction {
         if (!awaitStartedReads(timeout, result)) {
             throw BlockingCalls.withInterrupt(new UnavailableException(
                     "the transaction was not committed: it was interrupted, or its deadline has passed, while it waited"
-                            + " for a returned future or a stage of its reads. These must not wait for the commit; to allow"
-                            + " more time, use withDeadline",
+                            + " for a returned future or a stage of its reads. These must not wait for the commit;"
+                            + " to allow more time, use withDeadline",
                     List.of(),
                     null));
         }

@@ -100,8 +100,8 @@ public final class TransactionRunner<T extends @Nullable Object> {
             }
             attempt++;
             long history = cluster.historyChanges();
-            BufferedTransaction tx = new BufferedTransaction(
-                    (wanted, optional) -> read(wanted, optional, history), fetched);
+            BufferedTransaction tx =
+                    new BufferedTransaction((wanted, optional) -> read(wanted, optional, history), fetched);
             try {
                 T value = TransactionThread.inside(cluster, () -> runBody(tx));
 

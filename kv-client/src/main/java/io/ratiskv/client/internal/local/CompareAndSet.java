@@ -16,11 +16,15 @@ public final class CompareAndSet {
 
     public static Txn byRevision(Bytes key, long modRevision, Bytes value) {
         Put put = Put.of(key, value);
-        return when(Compare.modRevision(KeyRange.key(key)).equalTo(modRevision), modRevision == 0 ? put : put.keepingLease());
+        return when(
+                Compare.modRevision(KeyRange.key(key)).equalTo(modRevision),
+                modRevision == 0 ? put : put.keepingLease());
     }
 
     public static Txn byValue(Bytes key, Bytes expected, Bytes value) {
-        return when(Compare.value(KeyRange.key(key)).is(Compare.Relation.EQUAL, expected), Put.of(key, value).keepingLease());
+        return when(
+                Compare.value(KeyRange.key(key)).is(Compare.Relation.EQUAL, expected),
+                Put.of(key, value).keepingLease());
     }
 
     private static Txn when(Compare compare, Put put) {

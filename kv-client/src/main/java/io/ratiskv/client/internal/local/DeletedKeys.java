@@ -27,7 +27,7 @@ public final class DeletedKeys {
         Map.Entry<Bytes, KeyRange> below = joined.lowerEntry(keys.start());
         Bytes start = below != null && below.getValue().end().equals(keys.start()) ? below.getKey() : keys.start();
         KeyRange above = keys.isOpenEnded() ? null : joined.remove(keys.end());
-        joined.put(start, new KeyRange(start, above == null ? keys.end() : above.end()));
+        joined.put(start, KeyRange.of(start, above == null ? keys.end() : above.end()));
     }
 
     public boolean contains(Bytes key) {
@@ -51,7 +51,7 @@ public final class DeletedKeys {
             parts.addAll(without(
                     range,
                     writtenIn.apply(range).stream()
-                            .map(key -> new KeyRange(key, key.next()))
+                            .map(key -> KeyRange.of(key, key.next()))
                             .toList()));
         }
         return parts;

@@ -102,7 +102,8 @@ public final class ManyReads {
         if ((read.limit() > 0 && left <= 0) || read.cursorAfter(page).isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(read.limit() == 0 ? read.after(page) : read.after(page).limit(left));
+        return Optional.of(
+                read.limit() == 0 ? read.after(page) : read.after(page).limit(left));
     }
 
     public static int keyBytes(Range range) {

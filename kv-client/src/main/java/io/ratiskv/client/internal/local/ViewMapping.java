@@ -25,7 +25,8 @@ import java.util.function.Supplier;
  *
  * @param hasEmptyPrefix whether the prefix that was added last is empty
  */
-public record ViewMapping<K, V>(Codec<K> keys, Codec<V> values, Bytes prefix, boolean hasEmptyPrefix, Optional<Duration> ttl) {
+public record ViewMapping<K, V>(
+        Codec<K> keys, Codec<V> values, Bytes prefix, boolean hasEmptyPrefix, Optional<Duration> ttl) {
     public ViewMapping(Codec<K> keys, Codec<V> values) {
         this(keys, values, Bytes.EMPTY, false, Optional.empty());
     }
@@ -73,12 +74,12 @@ public record ViewMapping<K, V>(Codec<K> keys, Codec<V> values, Bytes prefix, bo
         if (range.isSingleKey()) {
             return KeyRange.key(prefixed(range.start()));
         }
-        return new KeyRange(prefixed(range.start()), range.isOpenEnded() ? prefix.prefixEnd() : prefixed(range.end()));
+        return KeyRange.of(prefixed(range.start()), range.isOpenEnded() ? prefix.prefixEnd() : prefixed(range.end()));
     }
 
     /** Like {@link #stored}, for a range to delete. */
     public KeyRange deleted(KeyRange range) {
-        EmptyPrefix.refuse(range, "delete.prefix", "delete");
+        EmptyPrefix.refuse(range.start(), range.end(), "delete.prefix", "delete");
         if (hasEmptyPrefix && range.equals(KeyRange.all())) {
             throw new InvalidArgumentException(
                     "delete.prefix",

@@ -93,7 +93,8 @@ class TransactionRunnerTest {
                             tx.get("n");
                             tx.put("n", "1");
                             clock.advance(attemptTime);
-                            elsewhere(() -> cluster.call(KeyRpcs.put(Put.of("n", "0")), OPTIONS).join());
+                            elsewhere(() -> cluster.call(KeyRpcs.put(Put.of("n", "0")), OPTIONS)
+                                    .join());
                             return 0;
                         },
                         clock::nanoTime,

@@ -37,7 +37,8 @@ final class TurnQueues {
     /** A queue that exists needs no permission to create it. */
     private void createIfMissing(String queue) {
         if (db.queues().find(queue).isEmpty()) {
-            TransactionThread.outside(() -> db.queues().declare(QueueSpec.of(queue).failuresMax(Names.QUEUE_FAILURES_MAX)));
+            TransactionThread.outside(
+                    () -> db.queues().declare(QueueSpec.of(queue).failuresMax(Names.QUEUE_FAILURES_MAX)));
         }
         known.add(queue);
     }

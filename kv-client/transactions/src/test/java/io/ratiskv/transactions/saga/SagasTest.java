@@ -95,7 +95,8 @@ final class SagasTest {
     void in_a_store_transaction_only_a_start_that_takes_part_is_accepted() {
         Saga<String> saga = waiting("first-start");
 
-        assertThat(db.<Boolean>transact(tx -> sagas.start(tx, saga, "first-start-1", ""))).isTrue();
+        assertThat(db.<Boolean>transact(tx -> sagas.start(tx, saga, "first-start-1", "")))
+                .isTrue();
         assertThatIllegalStateException().isThrownBy(() -> db.transact(tx -> sagas.start(saga, "first-start-2", "")));
 
         assertThatThrownBy(() -> sagas.status("first-start-2")).isInstanceOf(UnknownSagaException.class);

@@ -29,7 +29,7 @@ final class Keys {
     }
 
     static KeyRange range(ByteString key, ByteString end) {
-        return new KeyRange(key(key), bytes(end));
+        return KeyRange.of(key(key), bytes(end));
     }
 
     /** Returns whether the range ends at or before its start. etcd finds nothing there, and members reject it. */

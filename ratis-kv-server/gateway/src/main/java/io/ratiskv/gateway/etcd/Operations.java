@@ -59,7 +59,7 @@ final class Operations {
         KeyRange keys = Keys.range(request.getKey(), request.getRangeEnd());
         return Keys.isEmptyInterval(keys)
                 ? Range.key(keys.start()).withCountOnly()
-                : new Delete(keys, request.getPrevKv());
+                : request.getPrevKv() ? Delete.of(keys).returningPrevious() : Delete.of(keys);
     }
 
     static Txn txn(TxnRequest request) {

@@ -32,8 +32,8 @@ final class RangeCounts {
         /** Returns the keys that this count has besides those of a range that it encloses, if they differ. */
         KeyRange without(KeyRange inner) {
             return keys.end().equals(inner.end())
-                    ? new KeyRange(keys.start(), inner.start())
-                    : new KeyRange(inner.end(), keys.end());
+                    ? KeyRange.of(keys.start(), inner.start())
+                    : KeyRange.of(inner.end(), keys.end());
         }
 
         private boolean encloses(KeyRange inner) {

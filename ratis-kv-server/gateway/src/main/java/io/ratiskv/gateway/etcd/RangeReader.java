@@ -298,7 +298,11 @@ final class RangeReader {
 
     private static Range next(Range range, RangeResult page) {
         Range rest = uncounted(range.after(page));
-        return fixedAt(page.revision(), range.limit() == 0 ? rest : rest.limit(range.limit() - page.entries().size()));
+        return fixedAt(
+                page.revision(),
+                range.limit() == 0
+                        ? rest
+                        : rest.limit(range.limit() - page.entries().size()));
     }
 
     /** Any member that has applied the revision can serve the read. */

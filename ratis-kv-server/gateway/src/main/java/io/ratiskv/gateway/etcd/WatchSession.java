@@ -135,7 +135,7 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
             throw EtcdError.STOPPED.because(call.whyStopped());
         }
         Bytes key = request.getKey().isEmpty() ? KeyRange.all().start() : Keys.bytes(request.getKey());
-        KeyRange keys = new KeyRange(key, Keys.bytes(request.getRangeEnd()));
+        KeyRange keys = KeyRange.of(key, Keys.bytes(request.getRangeEnd()));
         if (request.getStartRevision() < 0) {
             return refuse(EtcdError.COMPACTED.text());
         }

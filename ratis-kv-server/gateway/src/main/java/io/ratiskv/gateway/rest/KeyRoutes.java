@@ -84,10 +84,11 @@ final class KeyRoutes {
 
     static CompletableFuture<Reply> put(RestCall call) {
         Bytes key = call.bytes("key");
-        Fields json = call.body().allow("value", "valueBase64", "lease", "ttl", "keepTtl");
-        Put put = CommitRoute.put(key, json);
+        Fields body = call.body().allow("value", "valueBase64", "lease", "ttl", "keepTtl");
+        Put put = CommitRoute.put(key, body);
         // With If-Match, this is a compare-and-set of a key that exists.
-        boolean keeps = call.header(IF_MATCH).isPresent() && Stream.of("lease", "ttl", "keepTtl").noneMatch(json::has);
+        boolean keeps = call.header(IF_MATCH).isPresent()
+                && Stream.of("lease", "ttl", "keepTtl").noneMatch(body::has);
         return change(call, keeps ? put.keepingLease() : put)
                 .thenApply(result ->
                         tagged(Reply.json(200, json -> json.int64("revision", result.revision())), result.revision()));
@@ -145,7 +146,7 @@ final class KeyRoutes {
             throw Problem.invalid("cursor", "is from a page in the opposite direction");
         }
         KeyRange all = KeyRange.prefix(prefix);
-        return Range.of(descending ? all.below(key) : new KeyRange(key, all.end()))
+        return Range.of(descending ? all.below(key) : KeyRange.of(key, all.end()))
                 .atRevision(Fields.parseInt64("cursor", cursor.group(1)));
     }
 

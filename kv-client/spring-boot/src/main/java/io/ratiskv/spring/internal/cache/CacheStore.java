@@ -171,13 +171,13 @@ final class CacheStore {
                 .range(page)
                 .thenCompose(found -> {
                     Bytes next = nextKey(found);
-                    KeyRange step = next == null ? rest : new KeyRange(rest.start(), next);
+                    KeyRange step = next == null ? rest : KeyRange.of(rest.start(), next);
                     return client.async().deleteRange(step).thenAccept(result -> {
                         boolean any = deletedAny || result.deleted() > 0;
                         if (next == null) {
                             done.complete(any);
                         } else {
-                            clearFrom(new KeyRange(next, rest.end()), keysMax, any, done);
+                            clearFrom(KeyRange.of(next, rest.end()), keysMax, any, done);
                         }
                     });
                 })
