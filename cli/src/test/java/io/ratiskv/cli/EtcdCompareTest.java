@@ -199,7 +199,7 @@ final class EtcdCompareTest {
         String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
         Map<String, JsonValue> request = ((JsonValue.Document) JsonReader.parse(body)).fields();
         revisionsAsked.add(((JsonValue.Text) request.get("revision")).text());
-        Range range = Range.of(new KeyRange(bytes(request.get("key")), bytes(request.get("range_end"))));
+        Range range = Range.of(KeyRange.of(bytes(request.get("key")), bytes(request.get("range_end"))));
         RangeResult page =
                 etcd.range(range.limit(Long.parseLong(request.get("limit").compact())));
         String entries = page.entries().stream()

@@ -74,7 +74,7 @@ public final class EtcdComparison {
         do {
             page = pages.next();
             Bytes end = page.nextKey().orElse(keys.end());
-            compareInterval(new KeyRange(start, end), page.entries());
+            compareInterval(KeyRange.of(start, end), page.entries());
             progress.accept(equal);
             start = end;
         } while (page.nextKey().isPresent() && !isFull());

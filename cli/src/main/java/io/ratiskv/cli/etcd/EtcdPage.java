@@ -65,7 +65,7 @@ record EtcdPage(long latestRevision, Optional<KeyRange> rest) {
         }
         require(json, revision > 0, "it has no revision");
         require(json, more ? seen > 0 : seen == count, "it has " + seen + " of " + count + " keys");
-        return new EtcdPage(revision, more ? Optional.of(new KeyRange(unread, keys.end())) : Optional.empty());
+        return new EtcdPage(revision, more ? Optional.of(KeyRange.of(unread, keys.end())) : Optional.empty());
     }
 
     private static long revision(JsonParser json) throws IOException {

@@ -95,13 +95,13 @@ public final class HistoryPlanner {
             });
             Bytes next = postponed;
             if (!notes.isEmpty()) {
-                KeyRange noted = next == null ? rest : new KeyRange(rest.start(), next);
+                KeyRange noted = next == null ? rest : KeyRange.of(rest.start(), next);
                 read(Watch.of(noted).withPrevious(), summary.last(), changes -> decide(changes, steps));
             }
             if (next == null) {
                 return summary;
             }
-            rest = new KeyRange(next, rest.end());
+            rest = KeyRange.of(next, rest.end());
             notes.clear();
             notesBytes = 0;
             postponed = null;

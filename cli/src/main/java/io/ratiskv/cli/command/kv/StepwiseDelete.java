@@ -97,7 +97,7 @@ final class StepwiseDelete {
             try {
                 next = db.range(Range.of(rest).withKeysOnly().limit(step)).nextKey();
                 DeleteResult result =
-                        db.delete(Delete.of(next.isEmpty() ? rest : new KeyRange(rest.start(), next.get())));
+                        db.delete(Delete.of(next.isEmpty() ? rest : KeyRange.of(rest.start(), next.get())));
                 revision = result.revision();
                 firstRevision = deleted == 0 ? revision : firstRevision;
                 deleted += result.deleted();
@@ -114,7 +114,7 @@ final class StepwiseDelete {
             if (next.isEmpty()) {
                 return;
             }
-            rest = new KeyRange(next.get(), range.end());
+            rest = KeyRange.of(next.get(), range.end());
         }
     }
 }

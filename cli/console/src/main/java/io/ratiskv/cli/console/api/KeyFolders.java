@@ -61,7 +61,7 @@ final class KeyFolders {
             if (behind.isEmpty()) {
                 return new Page(found.revision(), shown, behind);
             }
-            part = part.over(new KeyRange(behind.get(), range.keys().end()))
+            part = part.over(KeyRange.of(behind.get(), range.keys().end()))
                     .atRevision(found.revision())
                     .limit(together);
         }

@@ -51,7 +51,7 @@ final class KeyPages {
             if (!keys.contains(token.get().next())) {
                 throw Refused.invalid("page: belongs to another range");
             }
-            range = range.over(new KeyRange(token.get().next(), keys.end()))
+            range = range.over(KeyRange.of(token.get().next(), keys.end()))
                     .atRevision(token.get().revision());
         }
         if (query.flag("folders") && !keys.isSingleKey()) {
@@ -153,8 +153,7 @@ final class KeyPages {
         Bytes key = form.bytes("key");
         Bytes value = form.bytes("value");
         long shown = form.number("revision");
-        CasResult result =
-                db.compareAndSet(key, shown, value);
+        CasResult result = db.compareAndSet(key, shown, value);
         if (!result.succeeded()) {
             throw changed(result.current());
         }
