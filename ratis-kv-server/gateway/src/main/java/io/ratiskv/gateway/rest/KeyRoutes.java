@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Serves the routes of keys. The revision of a key is its entity tag. */
 final class KeyRoutes {
@@ -82,9 +83,13 @@ final class KeyRoutes {
     }
 
     static CompletableFuture<Reply> put(RestCall call) {
-        Put put = CommitRoute.put(
-                call.bytes("key"), call.body().allow("value", "valueBase64", "lease", "ttl", "keepTtl"));
-        return change(call, put)
+        Bytes key = call.bytes("key");
+        Fields body = call.body().allow("value", "valueBase64", "lease", "ttl", "keepTtl");
+        Put put = CommitRoute.put(key, body);
+        // With If-Match, this is a compare-and-set of a key that exists.
+        boolean keeps = call.header(IF_MATCH).isPresent()
+                && Stream.of("lease", "ttl", "keepTtl").noneMatch(body::has);
+        return change(call, keeps ? put.keepingLease() : put)
                 .thenApply(result ->
                         tagged(Reply.json(200, json -> json.int64("revision", result.revision())), result.revision()));
     }
@@ -141,7 +146,7 @@ final class KeyRoutes {
             throw Problem.invalid("cursor", "is from a page in the opposite direction");
         }
         KeyRange all = KeyRange.prefix(prefix);
-        return Range.of(descending ? all.below(key) : new KeyRange(key, all.end()))
+        return Range.of(descending ? all.below(key) : KeyRange.of(key, all.end()))
                 .atRevision(Fields.parseInt64("cursor", cursor.group(1)));
     }
 
