@@ -9,12 +9,13 @@ import java.util.function.Consumer;
 /**
  * Specifies the changes that a watch delivers. Instances are immutable; the methods return modified copies.
  *
- * <p>By default a watch delivers every change to its range that follows the writes acknowledged before it was opened.
- * Each change is delivered once, in revision order, together with the other changes of its revision. This holds across
- * lost connections, member failures and leader changes, for as long as the watch is open.
+ * <p>By default a watch delivers every change to its range that begins after {@link KvClient#watch(Watch) watch} has
+ * returned. Each change is delivered once, in revision order, together with the other changes of its revision. This
+ * holds across lost connections, member failures and leader changes, for as long as the watch is open.
  *
- * <p>A watch opens asynchronously. Its first item gives the revision after which changes are delivered, and any write
- * made after that item was taken is guaranteed to be delivered.
+ * <p>A watch fails with {@link CompactedException} if its next change is no longer in the revision history, which is
+ * also the case after a restore. To receive the current state instead, use {@link #fromSnapshot} or
+ * {@link #resettingWhenCompacted}, and handle {@link WatchItem.Reset}.
  *
  * @param fromRevision the first revision to deliver; 0 to start now
  * @param snapshot whether to deliver the range's state first, followed by its changes
@@ -22,8 +23,8 @@ import java.util.function.Consumer;
  * @param puts whether to deliver puts
  * @param deletes whether to deliver deletions
  * @param coalesced whether a watch that falls behind receives only the latest state of each key
- * @param resets whether a watch whose next revision was compacted receives the current state ({@link WatchItem.Reset})
- *     and continues. Otherwise it fails with {@link CompactedException}
+ * @param resetsWhenCompacted what {@link #resettingWhenCompacted} or {@link #failingWhenCompacted} has stated; see
+ *     {@link #resets}
  * @param progress the maximum time without an item; zero for the member's default
  * @param windowBytes the maximum number of bytes that a member sends ahead of the application; 0 for the member's
  *     default, which is also the upper limit
@@ -32,6 +33,7 @@ import java.util.function.Consumer;
  * @param waiters see {@link #ofWaiters}
  * @param resumesWhenDenied see {@link #resumingWhenDenied}
  * @param prefersLeader see {@link #preferringLeader}
+ * @param startsInBackground see {@link #startingInBackground}
  */
 public record Watch(
         KeyRange keys,
@@ -41,16 +43,18 @@ public record Watch(
         boolean puts,
         boolean deletes,
         boolean coalesced,
-        boolean resets,
+        Optional<Boolean> resetsWhenCompacted,
         Duration progress,
         int windowBytes,
         String name,
         long minRevision,
         Optional<WaiterSelector> waiters,
         boolean resumesWhenDenied,
-        boolean prefersLeader) {
+        boolean prefersLeader,
+        boolean startsInBackground) {
     public Watch {
         requireNonNull(keys, "keys");
+        requireNonNull(resetsWhenCompacted, "resetsWhenCompacted");
         requireNonNull(progress, "progress");
         requireNonNull(name, "name");
         requireNonNull(waiters, "waiters");
@@ -83,12 +87,13 @@ public record Watch(
                 true,
                 true,
                 false,
-                true,
+                Optional.empty(),
                 Duration.ZERO,
                 0,
                 "",
                 0,
                 Optional.empty(),
+                false,
                 false,
                 false);
     }
@@ -111,6 +116,11 @@ public record Watch(
         return of(selector.keys()).with(draft -> draft.waiters = Optional.of(selector));
     }
 
+    /** Returns whether the watch continues with a {@link WatchItem.Reset} when its next change has been compacted. */
+    public boolean resets() {
+        return resetsWhenCompacted.orElse(snapshot);
+    }
+
     /** Delivers all changes from this revision on, provided that it is not compacted. */
     public Watch from(long revision) {
         return with(draft -> {
@@ -119,7 +129,10 @@ public record Watch(
         });
     }
 
-    /** Delivers the state of the range first, followed by its changes. */
+    /**
+     * Delivers the state of the range first, followed by its changes. If those have been compacted, it delivers the
+     * state again, as a {@link WatchItem.Reset}.
+     */
     public Watch fromSnapshot() {
         return with(draft -> {
             draft.fromRevision = 0;
@@ -156,15 +169,33 @@ public record Watch(
         return with(draft -> draft.coalesced = true);
     }
 
-    /** Fails with {@link CompactedException} instead of delivering a reset. */
+    /**
+     * Delivers the state of the range, as a {@link WatchItem.Reset}, in place of changes that have been compacted. With
+     * {@link #from}, it lets a copy of the range resume at a stored revision of any age.
+     */
+    public Watch resettingWhenCompacted() {
+        return with(draft -> draft.resetsWhenCompacted = Optional.of(true));
+    }
+
+    /** Fails with {@link CompactedException} instead of delivering a reset, even after {@link #fromSnapshot}. */
     public Watch failingWhenCompacted() {
-        return with(draft -> draft.resets = false);
+        return with(draft -> draft.resetsWhenCompacted = Optional.of(false));
+    }
+
+    /**
+     * Starts the watch whenever the cluster accepts it, without a deadline, and does not wait for that. <b>It delivers
+     * only the changes after the revision of its first item</b>, so read the keys once that has arrived. A watch with a
+     * revision or a snapshot always starts in the background, and misses nothing.
+     */
+    public Watch startingInBackground() {
+        return with(draft -> draft.startsInBackground = true);
     }
 
     /**
      * Keeps the watch open while the cluster refuses the client's credentials or permissions, instead of failing with
      * {@link PermissionDeniedException} or {@link TlsException}. The watch is then <i>suspended</i>: it reports the
      * reason as its {@link WatchHandle#trouble trouble}, retries about once a second, and resumes at its position.
+     * A watch that is refused while {@link KvClient#watch(Watch) watch} waits for it has no position, and fails.
      */
     public Watch resumingWhenDenied() {
         return with(draft -> draft.resumesWhenDenied = true);
@@ -218,7 +249,7 @@ public record Watch(
         private boolean puts;
         private boolean deletes;
         private boolean coalesced;
-        private boolean resets;
+        private Optional<Boolean> resetsWhenCompacted;
         private Duration progress;
         private int windowBytes;
         private String name;
@@ -226,6 +257,7 @@ public record Watch(
         private Optional<WaiterSelector> waiters;
         private boolean resumesWhenDenied;
         private boolean prefersLeader;
+        private boolean startsInBackground;
 
         Draft(Watch watch) {
             keys = watch.keys;
@@ -235,7 +267,7 @@ public record Watch(
             puts = watch.puts;
             deletes = watch.deletes;
             coalesced = watch.coalesced;
-            resets = watch.resets;
+            resetsWhenCompacted = watch.resetsWhenCompacted;
             progress = watch.progress;
             windowBytes = watch.windowBytes;
             name = watch.name;
@@ -243,6 +275,7 @@ public record Watch(
             waiters = watch.waiters;
             resumesWhenDenied = watch.resumesWhenDenied;
             prefersLeader = watch.prefersLeader;
+            startsInBackground = watch.startsInBackground;
         }
 
         Watch done() {
@@ -254,14 +287,15 @@ public record Watch(
                     puts,
                     deletes,
                     coalesced,
-                    resets,
+                    resetsWhenCompacted,
                     progress,
                     windowBytes,
                     name,
                     minRevision,
                     waiters,
                     resumesWhenDenied,
-                    prefersLeader);
+                    prefersLeader,
+                    startsInBackground);
         }
     }
 }

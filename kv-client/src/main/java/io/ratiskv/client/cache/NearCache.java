@@ -77,10 +77,10 @@ public final class NearCache implements AutoCloseable {
 
     private static OfHistory follow(KvClient client, KeyRange keys, CacheContents contents) {
         long changes = client.historyChanges();
-        return new OfHistory(
-                changes,
-                contents,
-                client.watch(Watch.of(keys).resumingWhenDenied().named("near-cache"), new CacheUpdater(contents)));
+        // Nothing is cached before the first item.
+        Watch watch =
+                Watch.of(keys).startingInBackground().resettingWhenCompacted().resumingWhenDenied();
+        return new OfHistory(changes, contents, client.watch(watch.named("near-cache"), new CacheUpdater(contents)));
     }
 
     /** Returns the contents for the client's history, and discards those of an earlier one. */

@@ -95,7 +95,8 @@ final class EtcdWaiters {
         Watch watch = selector.isAnonymous(other)
                 ? Watch.ofWaiters(selector)
                 : Watch.of(KeyRange.key(other)).onlyDeletes();
-        try (WatchStream stream = db.watch(watch.from(found.revision() + 1).named("line " + other))) {
+        try (WatchStream stream = db.watch(
+                watch.from(found.revision() + 1).resettingWhenCompacted().named("line " + other))) {
             while (!deadline.isOver() && caller.isAlive()) {
                 Optional<WatchItem> item = stream.poll(deadline.slice());
                 item.ifPresent(accepted -> deadline.beginWaiting());

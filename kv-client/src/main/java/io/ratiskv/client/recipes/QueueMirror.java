@@ -290,7 +290,8 @@ final class QueueMirror {
         if (!wanted.equals(watched)) {
             closeWatch();
             // The leader reports a change first. Distant waiters spread their load.
-            Watch changes = Watch.of(wanted).from(revision + 1).named("line " + wanted.start());
+            Watch changes =
+                    Watch.of(wanted).from(revision + 1).resettingWhenCompacted().named("line " + wanted.start());
             watch = id.db().watch(wanted.isSingleKey() ? changes : changes.preferringLeader());
             watched = wanted;
         }

@@ -51,7 +51,8 @@ record RangeCondition(KvClient db, KeyRange keys, String name, BooleanSupplier c
     }
 
     private void awaitChange(long seenAt, Deadline deadline) throws InterruptedException {
-        try (WatchStream stream = db.watch(Watch.of(keys).from(seenAt + 1).named(name))) {
+        try (WatchStream stream = db.watch(
+                Watch.of(keys).from(seenAt + 1).resettingWhenCompacted().named(name))) {
             while (!deadline.isOver() && continues.getAsBoolean()) {
                 Optional<WatchItem> item = stream.poll(deadline.slice());
                 item.ifPresent(accepted -> deadline.beginWaiting());

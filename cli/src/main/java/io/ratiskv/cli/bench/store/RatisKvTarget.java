@@ -157,7 +157,8 @@ public final class RatisKvTarget implements Target {
 
     @Override
     public CompletableFuture<AutoCloseable> watch(int watcher, IntConsumer onPut) {
-        Watch watch = Watch.of(KeyRange.prefix(data.prefix()));
+        Watch watch =
+                Watch.of(KeyRange.prefix(data.prefix())).startingInBackground().resettingWhenCompacted();
         CompletableFuture<Boolean> opened = new CompletableFuture<>();
         AutoCloseable handle = clients.get(watcher % clients.size()).watch(watch, new PutListener(data, onPut, opened));
         return opened.thenApply(there -> handle);

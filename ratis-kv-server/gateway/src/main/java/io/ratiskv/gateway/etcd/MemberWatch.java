@@ -47,7 +47,8 @@ public final class MemberWatch {
             WatchClients.Slot slot, Watch watch, Call call, Consumer<WatchItem> items, Consumer<Throwable> failures) {
         this.slot = slot;
         this.backlog = slot.backlog();
-        this.watch = watch.failingWhenCompacted().window(WINDOW_BYTES);
+        // The event loop must not wait. Callers learn of the start from the first item.
+        this.watch = watch.startingInBackground().failingWhenCompacted().window(WINDOW_BYTES);
         this.call = call;
         this.items = items;
         this.failures = failures;

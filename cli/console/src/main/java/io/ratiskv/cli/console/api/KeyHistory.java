@@ -94,8 +94,10 @@ final class KeyHistory {
         Deque<JsonValue> newest = new ArrayDeque<>();
         Deque<Long> revisions = new ArrayDeque<>();
         long endNanos = System.nanoTime() + TIMEOUT.toNanos();
-        try (WatchStream history =
-                db.watch(Watch.of(KeyRange.key(key)).from(1).named("history of a key, for the console"))) {
+        try (WatchStream history = db.watch(Watch.of(KeyRange.key(key))
+                .from(1)
+                .resettingWhenCompacted()
+                .named("history of a key, for the console"))) {
             history.requestProgress();
             for (long seen = 0; seen < last; ) {
                 WatchItem item = history.poll(Duration.ofNanos(Math.max(0, endNanos - System.nanoTime())))

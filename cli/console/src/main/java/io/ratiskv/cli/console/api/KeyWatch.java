@@ -30,7 +30,10 @@ public final class KeyWatch implements Flow.Publisher<String> {
         long from = lastId.isEmpty()
                 ? query.number("from", 0, 1, Long.MAX_VALUE)
                 : new Query(Map.of("Last-Event-ID", lastId)).number("Last-Event-ID", 0, 0, Long.MAX_VALUE - 1) + 1;
-        Watch watch = Watch.of(KeyPages.keys(query)).named("console");
+        Watch watch = Watch.of(KeyPages.keys(query))
+                .startingInBackground()
+                .resettingWhenCompacted()
+                .named("console");
         return new KeyWatch(view, from == 0 ? watch : watch.from(from));
     }
 
