@@ -135,8 +135,8 @@ class RestoreIT {
             client.put("kept", "1");
             Path file = save(client, "same");
             client.put("kept", "after the backup");
-            WatchStream strict = client.watch(Watch.key("kept").failingWhenCompacted());
-            WatchStream lenient = client.watch(Watch.key("kept"));
+            WatchStream strict = client.watch(Watch.key("kept"));
+            WatchStream lenient = client.watch(Watch.key("kept").resettingWhenCompacted());
             strict.next();
             lenient.next();
             NearCache cache = NearCache.of(client, KeyRange.prefix("kept"))

@@ -43,11 +43,21 @@ public interface KvClient extends Kv, AutoCloseable {
      */
     AccessControl accessControl();
 
-    /** Opens a watch from which the caller takes items. Returns immediately. The caller must close the stream. */
+    /**
+     * Opens a watch from which the caller takes items. The caller must close the stream.
+     *
+     * <p>The watch delivers every write that begins after this method has returned. For that, the method waits until a
+     * member has started the watch, and fails like a read. It does not wait for a watch with a
+     * {@linkplain Watch#from revision} or a {@linkplain Watch#fromSnapshot snapshot}, which outlasts an outage and
+     * reports its failures through the stream.
+     *
+     * @throws UnavailableException if no member has started the watch within the deadline
+     */
     WatchStream watch(Watch watch);
 
     /**
-     * Opens a watch that passes each item to {@code listener}. Returns immediately. The caller must close the handle.
+     * Opens a watch that passes each item to {@code listener}. The caller must close the handle. The method waits and
+     * fails like {@link #watch(Watch)}; if it throws, the listener is never called.
      */
     WatchHandle watch(Watch watch, WatchListener listener);
 
@@ -56,6 +66,10 @@ public interface KvClient extends Kv, AutoCloseable {
      * requested wait at the member. Signals are delivered on the client's executor. {@code onError} is called only when
      * the watch has ended, which includes closing the client ({@link ClientClosedException}). {@code onComplete} is
      * never called, because a watch has no last item.
+     *
+     * <p>{@code subscribe} never blocks. If the watch has neither a revision nor a snapshot, the later writes of this
+     * client wait until it has started, so it delivers them, and it fails if it has not started within the deadline.
+     * <b>It delivers the writes of other clients from its first item on.</b>
      */
     Flow.Publisher<WatchItem> publish(Watch watch);
 

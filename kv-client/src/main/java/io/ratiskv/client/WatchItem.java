@@ -15,8 +15,8 @@ import java.util.List;
  * or reset restarts at a new revision, and the earlier parts are obsolete. An application must therefore discard the
  * keys that it holds whenever a part's revision differs from that of the previous part.
  *
- * <p>Revisions start again if the cluster is rebuilt under its name. The watch then delivers a {@link Reset}, whose
- * revision may be lower than those of earlier items.
+ * <p>Revisions start again if the cluster is rebuilt under its name. A watch that {@linkplain Watch#resets resets} then
+ * delivers a {@link Reset}, whose revision may be lower than those of earlier items. Any other watch fails.
  */
 public sealed interface WatchItem {
     /** Returns the revision that this item belongs to. */
@@ -46,6 +46,7 @@ public sealed interface WatchItem {
     /**
      * A part of the range's state at {@code revision}, sorted by key. A reset replaces the changes since the previous
      * item, which have been compacted. A key of the range that appears in no part does not exist at {@code revision}.
+     * Only a watch with {@link Watch#fromSnapshot} or {@link Watch#resettingWhenCompacted} delivers resets.
      *
      * @param last whether this is the last part
      * @param removed in the last part, the keys that this watch had delivered and that no longer exist; empty if

@@ -15,7 +15,7 @@ public interface WatchStream extends AutoCloseable {
     /**
      * Waits for the next item and returns it.
      *
-     * @throws CompactedException if history was compacted and the watch has resets disabled
+     * @throws CompactedException if the next change was compacted, unless the watch {@linkplain Watch#resets resets}
      * @throws FutureRevisionException if the watch starts at a revision that does not exist yet
      * @throws InvalidRequestException if the watch's settings are invalid
      * @throws PermissionDeniedException if the user may not read the range, unless the watch

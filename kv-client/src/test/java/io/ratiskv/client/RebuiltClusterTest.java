@@ -94,7 +94,7 @@ class RebuiltClusterTest extends HistoryFixture {
 
     @Test
     void a_watch_without_resets_ends_as_compacted() throws Exception {
-        try (WatchStream watch = db.watch(Watch.of(KeyRange.all()).failingWhenCompacted())) {
+        try (WatchStream watch = db.watch(Watch.of(KeyRange.all()))) {
             WatchItems.begun(watch);
             rebuild(storeWith("x", "1"));
 

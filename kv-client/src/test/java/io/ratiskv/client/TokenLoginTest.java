@@ -118,7 +118,8 @@ class TokenLoginTest {
         try (KvClient db = client().deadline(Duration.ofMillis(100))
                         .token(() -> isDown.get() ? outage() : token)
                         .build();
-                WatchStream watch = db.watch(Watch.prefix("a"))) {
+                WatchStream watch = db.watch(Watch.prefix("a").fromSnapshot())) {
+            assertThatThrownBy(() -> db.watch(Watch.prefix("a"))).isInstanceOf(PermissionDeniedException.class);
             assertThatThrownBy(() -> watch.poll(TIMEOUT)).isInstanceOf(PermissionDeniedException.class);
             assertDenied(db, "no token to log in with: 503");
 

@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.fake.FakeMember;
+import io.ratiskv.client.fake.FakeMember.Action;
 import io.ratiskv.client.fake.FakeStore;
+import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Request.BodyCase;
 import java.time.Duration;
 import java.util.List;
@@ -160,6 +162,45 @@ class WatchFacesTest {
         untilTheEnd.close();
         assertThat(open.ends).hasSize(1);
         assertThat(refused.ends).hasSize(1);
+    }
+
+    @Test
+    void a_listener_receives_a_write_that_begins_after_watch_has_returned() {
+        db.put("opens the session", "");
+        member.next(BodyCase.WATCH, Action.error(ErrorCode.NO_LEADER), Action.error(ErrorCode.NO_LEADER));
+        Recorder recorder = new Recorder(item -> {});
+
+        try (WatchHandle watch = db.watch(QUIET, recorder)) {
+            db.put("a", "1");
+            await().until(() -> recorder.changes() == 1);
+        }
+    }
+
+    @Test
+    void a_subscriber_receives_a_write_that_its_client_begins_after_subscribe_has_returned() {
+        db.put("opens the session", "");
+        member.next(BodyCase.WATCH, Action.error(ErrorCode.NO_LEADER), Action.error(ErrorCode.NO_LEADER));
+        Subscriber subscriber = new Subscriber();
+
+        db.publish(QUIET).subscribe(subscriber);
+        db.put("a", "1");
+
+        subscriber.subscription.request(2);
+        await().until(() -> subscriber.items.stream().anyMatch(WatchItem.Changes.class::isInstance));
+    }
+
+    @Test
+    void a_subscriber_whose_watch_does_not_start_fails_at_the_deadline_and_then_holds_no_writes_back() {
+        member.script(request -> request.hasWatch() ? Action.error(ErrorCode.NO_LEADER) : Action.SERVE);
+        Subscriber subscriber = new Subscriber();
+
+        try (KvClient client = untimed(member).deadline(Duration.ofMillis(50)).build()) {
+            client.publish(QUIET).subscribe(subscriber);
+            client.withDeadline(BEYOND_TIMEOUT).put("a", "1");
+
+            await().until(() -> !subscriber.errors.isEmpty());
+            assertThat(subscriber.errors).singleElement().isInstanceOf(UnavailableException.class);
+        }
     }
 
     @Test

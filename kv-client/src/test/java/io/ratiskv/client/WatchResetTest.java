@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class WatchResetTest extends TwoMembers {
     @Test
     void a_watch_behind_compaction_gets_a_reset_with_the_current_and_the_removed_keys() throws InterruptedException {
-        try (WatchStream watch = db.watch(Watch.prefix("k"))) {
+        try (WatchStream watch = db.watch(Watch.prefix("k").resettingWhenCompacted())) {
             begun(watch);
             for (int i = 0; i < 5; i++) {
                 db.put("k" + i, "v");
@@ -54,7 +54,7 @@ class WatchResetTest extends TwoMembers {
 
     @Test
     void an_interrupted_reset_restarts_and_is_never_followed_by_older_events() throws InterruptedException {
-        try (WatchStream watch = db.watch(Watch.prefix("k"))) {
+        try (WatchStream watch = db.watch(Watch.prefix("k").resettingWhenCompacted())) {
             begun(watch);
             for (int i = 0; i < 8; i++) {
                 db.put("k" + i, "v");
@@ -99,12 +99,31 @@ class WatchResetTest extends TwoMembers {
         long first = db.put("a", "1").revision();
         db.put("a", "2");
         db.admin().compact(store.revision());
-        try (WatchStream watch = db.watch(Watch.key("a").from(first).failingWhenCompacted())) {
+        try (WatchStream watch = db.watch(Watch.key("a").from(first))) {
             assertThatThrownBy(watch::next)
+                    .hasMessageContaining("resettingWhenCompacted()")
                     .isInstanceOfSatisfying(
                             CompactedException.class,
                             e -> assertThat(e.oldestRevision()).isEqualTo(store.compacted()));
             assertThatThrownBy(watch::next).isInstanceOf(ClientClosedException.class);
         }
+    }
+
+    @Test
+    void only_a_watch_that_asks_for_resets_gets_them() throws InterruptedException {
+        long first = db.put("a", "1").revision();
+        db.put("a", "2");
+        db.admin().compact(store.revision());
+        Watch key = Watch.key("a");
+
+        try (WatchStream bookmark = db.watch(key.resettingWhenCompacted().from(first))) {
+            assertThat(next(bookmark, 1)).singleElement().isInstanceOf(WatchItem.Reset.class);
+        }
+        assertThat(List.of(
+                        key,
+                        key.fromSnapshot().from(first),
+                        key.failingWhenCompacted().fromSnapshot()))
+                .noneMatch(Watch::resets);
+        assertThat(key.fromSnapshot().resets()).isTrue();
     }
 }

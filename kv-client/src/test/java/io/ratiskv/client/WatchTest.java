@@ -65,6 +65,54 @@ class WatchTest extends TwoMembers {
     }
 
     @Test
+    void a_watch_delivers_a_write_that_begins_after_it_has_returned() throws InterruptedException {
+        try (FakeMember slow = FakeMember.start(store);
+                KvClient client = untimed(slow).build()) {
+            slow.next(BodyCase.WATCH, Action.BREAK, Action.error(ErrorCode.NO_LEADER), Action.BREAK);
+            try (WatchStream watch = client.watch(Watch.key("a"))) {
+                long written = db.put("a", "1").revision();
+
+                assertThat(begun(watch)).isLessThan(written);
+                assertThat(texts(next(watch, 1))).containsExactly(written + ":[a=1]");
+            }
+        }
+    }
+
+    @Test
+    void in_an_outage_a_watch_fails_at_its_deadline_unless_it_has_a_start() throws InterruptedException {
+        long written = db.put("a", "1").revision();
+        List.of(one, two).forEach(member -> member.script(request -> Action.error(ErrorCode.NO_LEADER)));
+
+        try (KvClient client = untimed(one, two).deadline(Duration.ofMillis(50)).build();
+                WatchStream resumed = client.watch(Watch.key("a").from(written));
+                WatchStream copy = client.watch(Watch.key("a").fromSnapshot());
+                WatchStream background = client.watch(Watch.key("a").startingInBackground())) {
+            assertThatThrownBy(() -> client.watch(Watch.key("a")))
+                    .isInstanceOf(UnavailableException.class)
+                    .hasMessageContaining("within the deadline");
+
+            List.of(one, two).forEach(member -> member.script(request -> Action.SERVE));
+            assertThat(texts(next(resumed, 1))).containsExactly(written + ":[a=1]");
+            assertThat(text(copy.next())).isEqualTo("snapshot " + written + "[a].");
+            assertThat(begun(background)).isEqualTo(written);
+        }
+    }
+
+    @Test
+    void an_interrupt_ends_the_wait_for_the_start_of_a_watch() {
+        List.of(one, two).forEach(member -> member.script(request -> Action.LOSE_REQUEST));
+
+        Thread.currentThread().interrupt();
+        try {
+            assertThatThrownBy(() -> db.watch(Watch.key("a")))
+                    .isInstanceOf(UnavailableException.class)
+                    .hasCauseInstanceOf(InterruptedException.class);
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
+        }
+    }
+
+    @Test
     void a_watch_that_prefers_the_leader_follows_it_without_a_gap() throws InterruptedException {
         try (WatchStream watch = db.watch(Watch.key("a").preferringLeader())) {
             begun(watch);
@@ -151,16 +199,17 @@ class WatchTest extends TwoMembers {
             member.script(request -> Action.error(
                     Error.newBuilder().setCode(ErrorCode.TOO_MANY_WATCHES).setLimit(7)));
         }
-        try (WatchStream oneTooMany = db.watch(Watch.key("a"))) {
-            assertThatThrownBy(oneTooMany::next)
-                    .isInstanceOfSatisfying(
-                            LimitReachedException.class,
-                            e -> assertThat(e.limit()).isEqualTo(7));
-        }
+        assertThatThrownBy(() -> db.watch(Watch.key("a")))
+                .isInstanceOfSatisfying(
+                        LimitReachedException.class, e -> assertThat(e.limit()).isEqualTo(7));
         for (FakeMember member : List.of(one, two)) {
             member.script(request -> Action.error(ErrorCode.PERMISSION_DENIED));
         }
-        try (WatchStream forbidden = db.watch(Watch.key("a"))) {
+        assertThatThrownBy(() -> db.watch(Watch.key("a"))).isInstanceOf(PermissionDeniedException.class);
+        assertThatThrownBy(() -> db.watch(Watch.key("a").resumingWhenDenied()))
+                .as("it would have no position to resume at")
+                .isInstanceOf(PermissionDeniedException.class);
+        try (WatchStream forbidden = db.watch(Watch.key("a").from(1))) {
             assertThatThrownBy(forbidden::next).isInstanceOf(PermissionDeniedException.class);
         }
     }
@@ -231,7 +280,7 @@ class WatchTest extends TwoMembers {
             member.script(request -> request.hasWatch() ? Action.error(ErrorCode.PERMISSION_DENIED) : Action.SERVE);
         }
         Watch watch = Watch.key("a").resumingWhenDenied();
-        try (WatchStream fromNow = db.watch(watch.named("now"));
+        try (WatchStream fromNow = db.watch(watch.startingInBackground().named("now"));
                 WatchStream fromSnapshot = db.watch(watch.fromSnapshot().named("snapshot"))) {
             await().until(() ->
                     fromNow.trouble().isPresent() && fromSnapshot.trouble().isPresent());
@@ -288,7 +337,7 @@ class WatchTest extends TwoMembers {
                                 .setInFlightMax(1));
                 KvClient client = untimed(small).build()) {
             small.watches().script(frame -> FakeWatches.Fate.STALL);
-            client.watch(Watch.key("a"));
+            client.watch(Watch.key("a").startingInBackground());
             await().until(() -> small.watches().open() == 1);
 
             assertThatThrownBy(() -> client.withDeadline(Duration.ofMillis(300)).get("a"))
@@ -383,7 +432,7 @@ class WatchTest extends TwoMembers {
         try (FakeMember member = FakeMember.start(store)) {
             member.pause();
             try (KvClient client = untimed(member).build()) {
-                client.watch(Watch.key("closed")).close();
+                client.watch(Watch.key("closed").startingInBackground()).close();
                 member.resume();
 
                 try (WatchStream later = client.watch(Watch.key("later"))) {
@@ -400,7 +449,7 @@ class WatchTest extends TwoMembers {
         for (FakeMember member : List.of(one, two)) {
             member.script(request -> request.hasWatch() ? WatchTest::openLate : Action.SERVE);
         }
-        WatchStream watch = db.watch(Watch.key("a"));
+        WatchStream watch = db.watch(Watch.key("a").startingInBackground());
         await().until(() ->
                 one.seen(BodyCase.WATCH).size() + two.seen(BodyCase.WATCH).size() == 1);
         watch.close();
@@ -438,7 +487,7 @@ class WatchTest extends TwoMembers {
                             cancelled.completeExceptionally(e);
                         }
                     }));
-            WatchStream watch = client.watch(Watch.key("a"));
+            WatchStream watch = client.watch(Watch.key("a").startingInBackground());
             await().until(() -> member.seen(BodyCase.WATCH).size() == 1);
             watch.close();
             cancelled.join();

@@ -73,4 +73,9 @@ final class WatchesGuide {
             System.out.println(item + "; next time from " + (changes.revision() + 1));
         }
     }
+
+    static WatchStream resumeCopy(KvClient db, long bookmark) {
+        WatchStream changes = db.watch(Watch.prefix("conf/").from(bookmark + 1).resettingWhenCompacted());
+        return changes;
+    }
 }

@@ -434,9 +434,8 @@ final class LimitedUserIT {
                     List.of(new WaiterSelector("narrow", true), new WaiterSelector("vote", false))) {
                 assertThatThrownBy(() -> db.range(Range.ofWaiters(other)))
                         .isInstanceOf(PermissionDeniedException.class);
-                try (WatchStream stream = db.watch(Watch.ofWaiters(other))) {
-                    assertThatThrownBy(() -> stream.poll(TIMEOUT)).isInstanceOf(PermissionDeniedException.class);
-                }
+                assertThatThrownBy(() -> db.watch(Watch.ofWaiters(other)))
+                        .isInstanceOf(PermissionDeniedException.class);
             }
 
             FutureTask<Long> waiter = new FutureTask<>(lock::lockAndGetFence);

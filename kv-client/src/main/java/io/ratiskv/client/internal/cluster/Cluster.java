@@ -50,7 +50,8 @@ public interface Cluster {
     Call<List<LeaseInfo>> leases(CallOptions options);
 
     /**
-     * Opens a watch, which does not count as a call in flight.
+     * Opens a watch, which does not count as a call in flight. A caller that {@linkplain CallOptions#mayWait may wait}
+     * awaits {@link WatchCall#started}. For any other, the client's later writes do.
      *
      * @param ready called whenever the watch may have an item or may have ended, usually on the network thread; must
      *     not block

@@ -6,6 +6,12 @@ import java.util.Optional;
 
 /** An open watch. Members send more items only as the buffered ones are taken. Thread-safe. */
 public interface WatchCall {
+    /**
+     * Returns a call that succeeds once no later write can precede the start of the watch. It fails if the watch ends
+     * before that.
+     */
+    Call<Boolean> started();
+
     /** Returns the next item without blocking, if there is one. */
     Optional<WatchItem> poll();
 

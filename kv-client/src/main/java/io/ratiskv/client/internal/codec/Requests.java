@@ -203,6 +203,21 @@ public final class Requests {
         return request.hasTxn() && operations(request.getTxn()).allMatch(Operation::hasRange);
     }
 
+    /**
+     * Returns whether the revision of the response is at least that of the store when the request was first sent. An
+     * idempotency key can bring the response to an earlier request.
+     */
+    public static boolean getsNewestRevision(Request request) {
+        return switch (request.getBodyCase()) {
+            case RANGE ->
+                request.getRange().getConsistency() == io.ratiskv.protocol.Consistency.LINEARIZABLE
+                        && request.getRange().getRevision() == 0;
+            case TXN -> request.getTxn().getIdempotencyKey().isEmpty();
+            case PUT, DELETE_RANGE, COMMIT -> true;
+            default -> false;
+        };
+    }
+
     /** Returns whether the response to a write can contain values, and so can be large. */
     public static boolean mayReturnValues(Request write) {
         return write.getPut().getPrevKv()

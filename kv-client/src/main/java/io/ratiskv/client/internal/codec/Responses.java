@@ -349,6 +349,18 @@ public final class Responses {
         return Bytes.of(bytes.asReadOnlyByteBuffer());
     }
 
+    /** Returns the revision of a response to a read or write of keys; 0 for any other response. */
+    public static long revision(Response response) {
+        return switch (response.getBodyCase()) {
+            case RANGE -> response.getRange().getRevision();
+            case PUT -> response.getPut().getRevision();
+            case DELETE_RANGE -> response.getDeleteRange().getRevision();
+            case TXN -> response.getTxn().getRevision();
+            case COMMIT -> response.getCommit().getRevision();
+            default -> 0;
+        };
+    }
+
     public static ServerFaultException unexpected(Response response) {
         return new ServerFaultException(
                 "a member responded with " + response.getBodyCase() + ", which does not match the request",

@@ -237,7 +237,14 @@ public final class ConnectedCluster implements Cluster {
 
     @Override
     public WatchCall watch(Watch watch, CallOptions options, Runnable ready) {
-        return watches.open(watch, options.minRevision(), ready);
+        WatchCall call = watches.open(watch, options, ready);
+        if (!options.mayWait() && !call.started().isDone()) {
+            runUnlessClosed(network.loop(), () -> {
+                Runnable release = keeper.holdLaterWrites();
+                call.started().onEnd(() -> runUnlessClosed(network.loop(), release));
+            });
+        }
+        return call;
     }
 
     @Override

@@ -20,6 +20,7 @@ public final class BlockingWatchStream extends BlockingSource<WatchItem> impleme
 
     public BlockingWatchStream(Cluster cluster, Watch watch, CallOptions options) {
         this.call = cluster.watch(watch, options, this::ready);
+        BlockingCalls.await(call.started());
     }
 
     @Override

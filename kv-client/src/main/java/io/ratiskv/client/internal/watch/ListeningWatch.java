@@ -5,6 +5,7 @@ import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchHandle;
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.WatchListener;
+import io.ratiskv.client.internal.cluster.BlockingCalls;
 import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.CallbackKind;
 import io.ratiskv.client.internal.cluster.Cluster;
@@ -29,7 +30,9 @@ public final class ListeningWatch implements WatchHandle {
     public ListeningWatch(Cluster cluster, Watch watch, CallOptions options, WatchListener listener) {
         this.listener = listener;
         this.delivery = new SerialTask(cluster.callbacks(CallbackKind.LISTENER), this::deliver);
-        this.call = cluster.watch(watch, options, delivery::request);
+        WatchCall opened = cluster.watch(watch, options, delivery::request);
+        BlockingCalls.await(opened.started());
+        this.call = opened;
         delivery.request();
     }
 

@@ -37,7 +37,7 @@ public final class WatchSubscription extends PollingSubscription<WatchItem> {
 
     @Override
     protected void openSource() {
-        call = cluster.watch(watch, options, this::ready);
+        call = cluster.watch(watch, options.waiting(false), this::ready);
     }
 
     @Override

@@ -2,12 +2,15 @@ package io.ratiskv.client.internal.connection.retry;
 
 import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.KvException;
+import io.ratiskv.client.Outcome;
 import io.ratiskv.client.UnavailableException.Tried;
 import io.ratiskv.client.internal.cluster.Rpc;
 import io.ratiskv.client.internal.codec.DecodedRange;
 import io.ratiskv.client.internal.codec.ErrorKind;
 import io.ratiskv.client.internal.codec.Errors;
 import io.ratiskv.client.internal.codec.Failure;
+import io.ratiskv.client.internal.codec.Requests;
+import io.ratiskv.client.internal.codec.Responses;
 import io.ratiskv.client.internal.connection.routing.EndpointFailures;
 import io.ratiskv.client.internal.connection.routing.HistoryPin;
 import io.ratiskv.client.internal.connection.routing.Route;
@@ -70,6 +73,10 @@ public final class RetryingCall {
     private long madeAfterChanges;
 
     private final long begunAfterChanges;
+
+    /** The newest revision that the client had seen before the first attempt. */
+    private long seenBefore;
+
     private long graceNanos;
     private long comeBackAfterMs;
     private int silences;
@@ -126,6 +133,7 @@ public final class RetryingCall {
      */
     public void startAfter(@Nullable Error refusal) {
         lastError = refusal;
+        seenBefore = network.members().history().newestRevision();
         network.calls().add(this);
         if (!optional) {
             network.retries().called();
@@ -574,7 +582,9 @@ public final class RetryingCall {
             network.members().leader().proven(attempt.endpoint());
         }
         succeeded(attempt);
-        sink.answered(frames);
+        if (accepts(attempt, Responses.revision(frames.getLast()))) {
+            sink.answered(frames);
+        }
     }
 
     /** Returns whether the response could be passed on directly. Otherwise it is handled like any other. */
@@ -583,8 +593,22 @@ public final class RetryingCall {
             return false;
         }
         succeeded(attempt);
-        sink.found(answer);
+        if (accepts(attempt, answer.results().getFirst().revision())) {
+            sink.found(answer);
+        }
         return true;
+    }
+
+    /** Fails the call, and returns false, if the revision of its response shows that the cluster has lost writes. */
+    private boolean accepts(Attempt attempt, long revision) {
+        HistoryPin history = network.members().history();
+        boolean isComparable = begunAfterChanges == history.changes() && Requests.getsNewestRevision(template);
+        if (history.accepts(attempt.connection(), revision, isComparable ? seenBefore : 0)) {
+            return true;
+        }
+        Outcome outcome = template.hasRange() || Requests.readsOnly(template) ? Outcome.NOT_APPLIED : Outcome.APPLIED;
+        sink.failed(new Failure("refused", null, true, false, List.of(), history.refuseFromNowOn(revision, outcome)));
+        return false;
     }
 
     private boolean isLeadersWork() {

@@ -3,6 +3,8 @@ package io.ratiskv.client.internal.connection.routing;
 import static io.ratiskv.client.internal.support.ClientLog.LOG;
 
 import io.ratiskv.client.KvException;
+import io.ratiskv.client.Outcome;
+import io.ratiskv.client.ServerFaultException;
 import io.ratiskv.client.WrongClusterException;
 import io.ratiskv.client.internal.connection.routing.Remote.Source;
 import io.ratiskv.client.internal.connection.transport.AddressRace;
@@ -26,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * the requests for that member wait. It stays if its own history responds, unless that has no leader and was restored
  * into the other. Otherwise it moves to the only other history that has a leader, but never back across a restore. A
  * new client surveys its configured endpoints in the same way.
+ *
+ * <p>The revisions of a history never decrease. Once a linearizable response shows that they have, the client refuses
+ * every member of that history. Otherwise its own writes would soon hide the loss, by repeating the lost revisions.
  *
  * <p>Thread: network, except where noted.
  */
@@ -61,6 +66,12 @@ public final class HistoryPin {
     private @Nullable String conflict;
     private boolean checkPending;
 
+    /** The newest revision in a response of the pinned history. */
+    private long newestRevision;
+
+    /** Describes the revisions that the pinned history has lost; null if it has lost none. */
+    private @Nullable String loss;
+
     HistoryPin(Remotes remotes, Admissions admissions, Dialer dialer) {
         this.remotes = remotes;
         this.admissions = admissions;
@@ -85,10 +96,48 @@ public final class HistoryPin {
         listeners.add(listener);
     }
 
-    /** Returns an exception while the client cannot choose between several histories that have leaders. */
+    /** Returns the revision that the response to a linearizable request must reach, if that is first sent now. */
+    public long newestRevision() {
+        return newestRevision;
+    }
+
+    /**
+     * Records the revision of a response, and returns false if it is lower than expected. A cluster that names no
+     * history may have been rebuilt, so its responses are not checked.
+     *
+     * @param revision 0 if the response has none
+     */
+    public boolean accepts(Connection from, long revision, long expected) {
+        if (revision > newestRevision && isOwn(from)) {
+            newestRevision = revision;
+        }
+        return revision >= expected || revision == 0 || !isOwn(from);
+    }
+
+    /** Stops using the history whose response was not {@linkplain #accepts accepted}, and returns the failure. */
+    public KvException refuseFromNowOn(long revision, Outcome outcome) {
+        String message = "the cluster has lost writes: it responded at revision " + revision + " after this client had"
+                + " seen revision " + newestRevision + " of the same history, " + pinned + ". Its members may have been"
+                + " started from old copies of their disks, so revisions and fencing tokens repeat, and this client no"
+                + " longer uses it. Restore the cluster from a backup, which begins a new history, or restart its"
+                + " clients to accept the loss";
+        loss = message;
+        LOG.log(Level.ERROR, message);
+        admissions.leaveHistory("the cluster has lost writes");
+        return new ServerFaultException(
+                outcome == Outcome.APPLIED ? "the write was applied, but " + message : message, outcome, null);
+    }
+
+    /**
+     * Returns an exception while the client cannot choose between several histories that have leaders, or its own has
+     * lost writes.
+     */
     @Nullable
     KvException conflict() {
-        return conflict == null ? null : new WrongClusterException(conflict);
+        if (conflict != null) {
+            return new WrongClusterException(conflict);
+        }
+        return loss == null ? null : new ServerFaultException(loss, Outcome.NOT_APPLIED, null);
     }
 
     /** Reports that a connection that was not in use has closed. That starts no survey, which would only reopen it. */
@@ -194,6 +243,8 @@ public final class HistoryPin {
     private void pin(Connection chosen) {
         String before = pinned;
         pinned = idOf(chosen);
+        newestRevision = 0;
+        loss = null;
         ancestors = List.copyOf(topologyOf(chosen).getFormerHistoryIdsList());
         if (before.isEmpty()) {
             return;
@@ -224,6 +275,8 @@ public final class HistoryPin {
         if (id.isEmpty() && !pinned.isEmpty() && isStarting(connection)) {
             // It would execute a request in whichever history it turns out to have.
             admissions.refuse(connection, "the member is starting", null);
+        } else if (loss != null && (id.isEmpty() || id.equals(pinned))) {
+            admissions.refuse(connection, "the cluster has lost writes", conflict());
         } else if (id.isEmpty() || id.equals(pinned)) {
             admissions.admit(connection);
         } else if (connection.isAdmitted()) {

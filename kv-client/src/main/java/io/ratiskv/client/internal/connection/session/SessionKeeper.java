@@ -62,6 +62,9 @@ public final class SessionKeeper {
     private final Set<Write> postponed = new LinkedHashSet<>();
 
     private final List<Visitor> visitors = new ArrayList<>();
+
+    /** For each watch that writes wait for, the number of the first such write. Ascending. */
+    private final Deque<Long> holds = new ArrayDeque<>();
     /** The sessions of the histories that the client has left, oldest first. */
     private final Deque<Session> former = new ArrayDeque<>();
 
@@ -149,6 +152,20 @@ public final class SessionKeeper {
         enqueue(write);
         pump();
         write.awaitUnlessSent();
+    }
+
+    /** Sends no write that is submitted from now on, except renewals, until the result is run. */
+    public Runnable holdLaterWrites() {
+        long first = submitted;
+        holds.add(first);
+        return () -> {
+            holds.remove(first);
+            pump();
+        };
+    }
+
+    private boolean isHeld(Write write) {
+        return !holds.isEmpty() && write.rank > 0 && write.number >= holds.getFirst();
     }
 
     /** Renewals come first. While the session lacks room, so do writes whose responses cannot be what fills it. */
@@ -284,6 +301,7 @@ public final class SessionKeeper {
         while (!waiting.isEmpty()
                 && isCurrent(through)
                 && !takeover
+                && !isHeld(waiting.first())
                 && through.hasCapacity()
                 && inFlight < inFlightMax) {
             Write write = waiting.first();
@@ -402,7 +420,10 @@ public final class SessionKeeper {
         if (!waiting.remove(write)) {
             return;
         }
-        if (session != null && !takeover && session.hasCapacity() && windowFull != null) {
+        if (session != null && isHeld(write)) {
+            write.fail(new UnavailableException(
+                    "no member has started the watch of an earlier subscriber within the deadline", List.of(), null));
+        } else if (session != null && !takeover && session.hasCapacity() && windowFull != null) {
             write.fail(Errors.ofRead(windowFull));
         } else if (session != null && !takeover) {
             write.fail(new OverloadedException(

@@ -8,11 +8,13 @@ import io.ratiskv.client.KvException;
 import io.ratiskv.client.LimitReachedException;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.client.TlsException;
+import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.internal.codec.ErrorKind;
 import io.ratiskv.client.internal.codec.Errors;
 import io.ratiskv.client.internal.connection.retry.Network;
+import io.ratiskv.client.internal.connection.routing.EndpointFailures;
 import io.ratiskv.client.internal.connection.routing.HistoryPin;
 import io.ratiskv.client.internal.connection.routing.Route;
 import io.ratiskv.client.internal.connection.transport.Endpoint;
@@ -23,6 +25,7 @@ import io.ratiskv.protocol.WatchRequest;
 import io.ratiskv.protocol.WatchResponse;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -35,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a watch open across member failures, resuming it on another member at its last position. Only a permanent
- * error, the application, or closing the client ends it.
+ * error, the application, or closing the client ends it, and so does the deadline of a start that a caller awaits.
  *
  * <p>It moves to another member when the connection breaks, the watch is rejected temporarily, or the health checks
  * bypass the member. It also moves when the
@@ -92,6 +95,8 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchBuffer.Source {
     private boolean progressWanted;
     // The client's changes of history when the watch last had a valid position.
     private long historyChanges;
+    // The newest revision that the client had seen when the current attempt began.
+    private long seenBefore;
     private int silences;
     private int rounds;
     private boolean over;
@@ -117,10 +122,29 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchBuffer.Source {
                 : Math.max(PROGRESS_MIN_NANOS, watch.progress().toNanos());
         int window = watch.windowBytes() == 0 ? WINDOW_BYTES_MAX : Math.min(watch.windowBytes(), WINDOW_BYTES_MAX);
         this.creditBytes = Math.max(1, window / 4);
+        call.started().onGiveUp(() -> onLoop(() -> endUnlessStarted("aborted by the caller")));
     }
 
-    void start() {
+    void start(Duration within) {
+        if (!call.started().isDone()) {
+            Future<?> limit = network.thread()
+                    .after(within.toNanos(), () -> endUnlessStarted("no member has started it within the deadline"));
+            call.started().onEnd(() -> limit.cancel(false));
+        }
         open();
+    }
+
+    private void endUnlessStarted(String reason) {
+        if (call.started().isDone()) {
+            return;
+        }
+        EndpointFailures failures = network.members().failures();
+        KvException noToken = failures.supplierFailure(Route.ANY);
+        KvException known = noToken != null ? noToken : failures.onlyWrongClusters(Route.ANY);
+        List<UnavailableException.Tried> tried = new ArrayList<>();
+        failures.forEachLast(Route.ANY, tried::add);
+        String message = "the watch was not opened: " + reason + Errors.listTried(tried);
+        end(known != null ? known : new UnavailableException(message, tried, null));
     }
 
     /** Ends the watch; nothing more is delivered. */
@@ -159,11 +183,11 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchBuffer.Source {
         }
         HistoryPin history = network.members().history();
         if (history.repeatsRevisionsOf(historyChanges) && !assembler.restart()) {
-            refuse(new CompactedException(
-                    "the watch's revision belongs to a history that has ended: the cluster was rebuilt", 1, null));
+            refuse(compacted("the watch's revision belongs to a history that has ended: the cluster was rebuilt", 1));
             return;
         }
         historyChanges = history.changes();
+        seenBefore = history.newestRevision();
         Route route = watch.prefersLeader() ? Route.NEAREST_OR_LEADER : Route.NEAREST;
         Endpoint endpoint =
                 starting && !watch.prefersLeader() ? network.members().draw(askedThisRound) : null;
@@ -193,6 +217,26 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchBuffer.Source {
         attempt.start();
         network.members().checks().monitor(attempt.connection());
         wakeIn(timeout, () -> notOpened(attempt));
+    }
+
+    /** A caller that has chosen to fail needs no advice. */
+    private CompactedException compacted(String reason, long oldestRevision) {
+        String advice = watch.resetsWhenCompacted().isPresent()
+                ? ""
+                : ". The watch has ended, because it would miss changes. To receive the current state instead, use"
+                        + " fromSnapshot() or resettingWhenCompacted(), and handle WatchItem.Reset";
+        return new CompactedException(reason + advice, oldestRevision, null);
+    }
+
+    /** Ends the watch, and returns false, if the member's newest revision shows that the cluster has lost writes. */
+    private boolean accepts(WatchAttempt attempt, long revision, long expected) {
+        HistoryPin history = network.members().history();
+        if (history.accepts(attempt.connection(), revision, historyChanges == history.changes() ? expected : 0)) {
+            return true;
+        }
+        finish();
+        call.endAfterwards(history.refuseFromNowOn(revision, Outcome.NOT_APPLIED));
+        return false;
     }
 
     private void noneLeft() {
@@ -228,7 +272,9 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchBuffer.Source {
 
     /** Expired certificates get replaced, so every established watch outlasts those. */
     private boolean outlasts(KvException refusal) {
-        return watch.resumesWhenDenied() ? Refusals.isOfAccess(refusal) : refusal instanceof TlsException && wasThere;
+        return watch.resumesWhenDenied() && call.started().isDone()
+                ? Refusals.isOfAccess(refusal)
+                : refusal instanceof TlsException && wasThere;
     }
 
     private void suspend(KvException reason) {
@@ -278,6 +324,10 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchBuffer.Source {
     @Override
     public void received(WatchAttempt attempt, WatchResponse frame) {
         if (attempt != current) {
+            return;
+        }
+        boolean isNewest = frame.getKind() == WatchResponse.Kind.CREATED && attempt.startsNow();
+        if (!accepts(attempt, frame.getRevision(), isNewest ? seenBefore : 0)) {
             return;
         }
         List<WatchItem> items;
@@ -353,6 +403,7 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchBuffer.Source {
 
     private void opened(WatchAttempt attempt) {
         wasThere = true;
+        call.started().complete(true);
         noTokenSinceNanos = null;
         silences = 0;
         askedThisRound.clear();
@@ -396,10 +447,15 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchBuffer.Source {
         if (attempt != current) {
             return;
         }
+        if (error.getCode() == ErrorCode.FUTURE_REVISION && !accepts(attempt, error.getRevision(), seenBefore)) {
+            return;
+        }
         ErrorKind kind = ErrorKind.of(error.getCode());
         if (kind.isLastWord()) {
             current = null;
-            KvException reason = Errors.decided(error, false, null);
+            KvException reason = error.getCode() == ErrorCode.COMPACTED
+                    ? compacted(Errors.sentence(error), error.getRevision()).initDetail(Errors.detail(error))
+                    : Errors.decided(error, false, null);
             if (outlasts(reason)) {
                 suspend(reason);
                 askedThisRound.clear();

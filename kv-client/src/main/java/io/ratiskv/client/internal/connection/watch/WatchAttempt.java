@@ -77,6 +77,11 @@ final class WatchAttempt implements Exchange {
         return connection.endpoint();
     }
 
+    /** Returns whether it starts at the newest revision of the cluster. */
+    boolean startsNow() {
+        return template.getStartRevision() == 0;
+    }
+
     boolean isCreated() {
         return created;
     }

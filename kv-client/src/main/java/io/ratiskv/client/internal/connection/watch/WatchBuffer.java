@@ -4,6 +4,7 @@ import io.ratiskv.client.ClientClosedException;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.client.WatchItem;
+import io.ratiskv.client.internal.cluster.Call;
 import io.ratiskv.client.internal.cluster.Scheduler;
 import io.ratiskv.client.internal.cluster.WatchCall;
 import io.ratiskv.client.internal.support.Locks;
@@ -32,6 +33,7 @@ final class WatchBuffer implements WatchCall {
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Deque<Waiting> waiting = new ArrayDeque<>();
+    private final Call<Boolean> started = new Call<>();
     private final Runnable ready;
     private final Scheduler scheduler;
     private volatile @Nullable Source source;
@@ -51,6 +53,11 @@ final class WatchBuffer implements WatchCall {
     WatchBuffer(Runnable ready, Scheduler scheduler) {
         this.scheduler = scheduler;
         this.ready = ready;
+    }
+
+    @Override
+    public Call<Boolean> started() {
+        return started;
     }
 
     @Override
@@ -188,6 +195,7 @@ final class WatchBuffer implements WatchCall {
         } finally {
             lock.unlock();
         }
+        started.completeExceptionally(reason);
         ready.run();
     }
 

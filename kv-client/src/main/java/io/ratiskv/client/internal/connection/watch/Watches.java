@@ -4,6 +4,7 @@ import io.ratiskv.client.ClientClosedException;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.client.Watch;
+import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.WatchCall;
 import io.ratiskv.client.internal.connection.retry.Network;
 import java.time.Duration;
@@ -27,32 +28,31 @@ public final class Watches {
         this.deadline = deadline;
     }
 
-    /**
-     * Opens a watch. Thread: any.
-     *
-     * @param minRevision the minimum revision of the view that opens it
-     */
-    public WatchCall open(Watch asked, long minRevision, Runnable ready) {
-        Watch watch = asked.minRevision(Math.max(asked.minRevision(), minRevision));
+    /** Opens a watch with the minimum revision and the deadline of a view. Thread: any. */
+    public WatchCall open(Watch asked, CallOptions options, Runnable ready) {
+        Watch watch = asked.minRevision(Math.max(asked.minRevision(), options.minRevision()));
         WatchMessages.check(watch);
         WatchBuffer call = new WatchBuffer(ready, network.thread());
         ResumingWatch resuming = new ResumingWatch(network, deadline, watch, events, incomplete, call, live::remove);
         call.start(resuming);
+        if (watch.fromRevision() > 0 || watch.snapshot() || watch.startsInBackground()) {
+            call.started().complete(true);
+        }
         try {
-            network.loop().execute(() -> begin(resuming));
+            network.loop().execute(() -> begin(resuming, options.deadline()));
         } catch (RejectedExecutionException e) {
             call.endNow(new ClientClosedException("the client is closed", Outcome.NOT_APPLIED, null));
         }
         return call;
     }
 
-    private void begin(ResumingWatch watch) {
+    private void begin(ResumingWatch watch, Duration startWithin) {
         KvException reason = over;
         if (reason != null) {
             watch.end(reason);
         } else {
             live.add(watch);
-            watch.start();
+            watch.start(startWithin);
         }
     }
 

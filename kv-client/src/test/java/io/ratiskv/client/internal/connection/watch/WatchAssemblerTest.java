@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Frames that no correct member sends, and those that only large watches lead to. */
 class WatchAssemblerTest {
-    private final WatchAssembler assembler = assembler(Watch.prefix("k"));
+    private final WatchAssembler assembler = assembler(Watch.prefix("k").resettingWhenCompacted());
 
     private static WatchAssembler assembler(Watch watch) {
         WatchAssembler assembler = new WatchAssembler(watch, new DeliveredKeys(3), new SharedEvents());
@@ -94,7 +94,8 @@ class WatchAssemblerTest {
 
     @Test
     void a_watch_of_waiters_resumes_with_the_whole_state_because_their_names_depend_on_permissions() {
-        WatchAssembler waiters = assembler(Watch.ofWaiters(new WaiterSelector("e", true)));
+        WatchAssembler waiters =
+                assembler(Watch.ofWaiters(new WaiterSelector("e", true)).resettingWhenCompacted());
         waiters.items(events(11, false, put("e/#11", 11)));
 
         waiters.cut();
