@@ -33,7 +33,7 @@ record Mutant(
         Map<String, String> settings,
         List<String> checkers) {
     private static final Duration INTERVAL = Duration.ofSeconds(3);
-    private static final Set<String> OF_THE_STATE = Set.of("run/same-state", "run/one-cluster");
+    private static final Set<String> OF_THE_STATE = Set.of("run/same-state", "run/one-cluster", "run/revisions");
 
     Mutant {
         workloads = List.copyOf(workloads);

@@ -1,7 +1,9 @@
 package io.ratiskv.jepsen.run;
 
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.KvException;
 import io.ratiskv.client.OutcomeUnknownException;
+import io.ratiskv.client.ServerFaultException;
 import io.ratiskv.client.UnavailableException;
 import io.ratiskv.jepsen.checker.Verdict;
 import io.ratiskv.jepsen.cluster.ClusterObserver;
@@ -30,6 +32,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Executes a {@link RunPlan}: starts the cluster, runs the workloads and faults concurrently, heals the cluster and
@@ -61,6 +64,7 @@ public final class Runner {
     private static final Duration LIVENESS_AT_ALL = Duration.ofMinutes(3);
 
     private static final Duration SAME_STATE_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration REFUSAL_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration CALL_DEADLINE = Duration.ofSeconds(5);
     private static final Duration REPORT_EVERY = Duration.ofSeconds(1);
     private static final Duration POLL_EVERY = Duration.ofMillis(50);
@@ -205,6 +209,12 @@ public final class Runner {
         spans = faults.spans();
         skippedFaults = faults.skipped();
         results.addAll(workloads.finish());
+        Stream.concat(clients.stream(), pinned.stream())
+                .flatMap(client -> lostWrites(client).stream())
+                .findFirst()
+                .ifPresent(refusal -> checks.add(Checks.ask("revisions", () -> {
+                    throw refusal;
+                })));
         checks.add(Checks.compare(
                 "same-state",
                 () -> "all members agree at index "
@@ -220,6 +230,16 @@ public final class Runner {
             checks.add(faults.verdict());
         }
         checks.add(MinimumActivity.verdict(results, plan.duration(), active));
+    }
+
+    /** A client withholds a response whose revision has decreased, so no history has it. It then fails every call. */
+    private static Optional<KvException> lostWrites(KvClient client) {
+        try {
+            client.withDeadline(REFUSAL_TIMEOUT).get("run/liveness");
+            return Optional.empty();
+        } catch (KvException failure) {
+            return Optional.of(failure).filter(ServerFaultException.class::isInstance);
+        }
     }
 
     private String liveness(LocalCluster cluster, DiskProbe disk) {

@@ -252,8 +252,12 @@ final class LeaseWorkload extends RecordedWorkload<LeaseRequest, LeaseResponse> 
 
     /** Thread: its own. */
     private void watch() {
-        try (WatchStream stream =
-                setup.clients().get(0).watch(Watch.prefix(setup.prefix()).onlyDeletes())) {
+        try (WatchStream stream = setup.clients()
+                .get(0)
+                .watch(Watch.prefix(setup.prefix())
+                        .onlyDeletes()
+                        .startingInBackground()
+                        .resettingWhenCompacted())) {
             stream.requestProgress();
             while (!over) {
                 Optional<WatchItem> item = stream.poll(TIMEOUT);

@@ -201,6 +201,7 @@ abstract class RecordedWorkload<I, O> implements Workload {
                 O output = body.get();
                 ended = new Ended<>(output == null ? Completion.FAIL : Completion.OK, output, null);
             } catch (KvException e) {
+                Workers.pauseAfterFault(e);
                 lastFailure = e;
                 note = describe(e);
                 // Record exactly what the client reports; the checkers detect a wrong report. The one exception is

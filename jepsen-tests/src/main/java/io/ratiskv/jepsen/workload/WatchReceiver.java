@@ -179,7 +179,7 @@ final class WatchReceiver {
     private Watch watch(WatchSpec spec) {
         Watch watch = Watch.of(KeyRange.between(spec.from(), spec.to())).named(plan.name());
         watch = switch (spec.start()) {
-            case NOW -> watch;
+            case NOW -> watch.startingInBackground();
             case REVISION -> watch.from(spec.startRevision());
             case SNAPSHOT -> watch.fromSnapshot();
         };
@@ -187,7 +187,7 @@ final class WatchReceiver {
         watch = spec.puts() ? watch : watch.onlyDeletes();
         watch = spec.deletes() ? watch : watch.onlyPuts();
         watch = spec.coalesced() ? watch.coalescing() : watch;
-        watch = spec.resets() ? watch : watch.failingWhenCompacted();
+        watch = spec.resets() ? watch.resettingWhenCompacted() : watch.failingWhenCompacted();
         return plan.windowBytes() == 0 ? watch : watch.window(plan.windowBytes());
     }
 

@@ -2,6 +2,7 @@ package io.ratiskv.jepsen.workload;
 
 import io.ratiskv.client.ClientClosedException;
 import io.ratiskv.client.KvException;
+import io.ratiskv.client.ServerFaultException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 
 /** Runs threads that repeat a step until {@link #stop}, which rethrows the failure of any of them. */
@@ -51,6 +53,14 @@ final class Workers {
     static void endIfClosed(KvException failure) {
         if (failure instanceof ClientClosedException) {
             throw failure;
+        }
+        pauseAfterFault(failure);
+    }
+
+    /** A client that has noticed lost writes fails every call at once, which would flood the history. */
+    static void pauseAfterFault(KvException failure) {
+        if (failure instanceof ServerFaultException) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
         }
     }
 
