@@ -31,9 +31,11 @@ import java.lang.annotation.Target;
  * outcome cannot be observed, such as {@code @Async void}, is rejected at startup with {@link KvSetupException}.
  *
  * <p>A watch listener takes one parameter. With {@link KvChange} or {@link io.ratiskv.client.Event}, it receives every
- * change after the application has started. With {@link io.ratiskv.client.WatchItem}, it receives the current state
- * first, and then everything else that a watch delivers. If the method throws an exception, the error is logged and the
- * listener continues with the next change, so use a queue for work that must not be lost.
+ * change after the application has started and connected. If changes were compacted before it could receive them, or
+ * the cluster was restored, it receives one change for each key that differs. With {@link io.ratiskv.client.WatchItem},
+ * it receives the current state first, and then everything else that a watch delivers. If the method throws an
+ * exception, the error is logged and the listener continues with the next change, so use a queue for work that must not
+ * be lost.
  *
  * <p>The bean must be a singleton, and is created at startup even if it is lazy. The first call is made when the
  * application has started. At shutdown, running calls have {@code spring.lifecycle.timeout-per-shutdown-phase} to

@@ -130,7 +130,9 @@ final class ImportWatcher implements SmartLifecycle {
             read(client, imports);
             for (KvPropertySource source : imports) {
                 if (watched.add(source.prefix())) {
-                    client.watch(Watch.prefix(source.prefix()).named("configuration"), new Trigger(signal, ended));
+                    Watch changes =
+                            Watch.prefix(source.prefix()).startingInBackground().resettingWhenCompacted();
+                    client.watch(changes.named("configuration"), new Trigger(signal, ended));
                 } else {
                     backoff = BACKOFF_MIN;
                 }

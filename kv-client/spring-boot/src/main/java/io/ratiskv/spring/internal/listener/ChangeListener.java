@@ -1,11 +1,16 @@
 package io.ratiskv.spring.internal.listener;
 
 import io.ratiskv.client.Codec;
+import io.ratiskv.client.Consistency;
 import io.ratiskv.client.Event;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.KvException;
+import io.ratiskv.client.Range;
+import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchHandle;
 import io.ratiskv.client.WatchItem;
+import io.ratiskv.client.internal.support.Refusals;
 import io.ratiskv.spring.KvChange;
 import io.ratiskv.spring.KvJson;
 import io.ratiskv.spring.KvListener;
@@ -85,8 +90,16 @@ final class ChangeListener implements Listener {
     @Override
     public AutoCloseable open(KvClient db, Duration shutdownTimeout) {
         Watch changes = Watch.prefix(prefix).resumingWhenDenied().named(method.name());
-        WatchCalls opened = new WatchCalls(method, wantsItems, argument(), shutdownTimeout);
-        WatchHandle watch = db.watch(wantsItems ? changes.fromSnapshot() : changes, opened);
+        KnownKeys keys = null;
+        if (wantsItems) {
+            changes = changes.fromSnapshot();
+        } else {
+            Optional<RangeResult> start = readKeys(db);
+            keys = new KnownKeys(start, db::historyChanges);
+            changes = start.isPresent() ? changes.from(start.get().revision() + 1) : changes.startingInBackground();
+        }
+        WatchCalls opened = new WatchCalls(method, keys, argument(), shutdownTimeout);
+        WatchHandle watch = db.watch(changes.resettingWhenCompacted(), opened);
         calls = opened;
         return () -> {
             calls = null;
@@ -95,6 +108,20 @@ final class ChangeListener implements Listener {
             }
             opened.close();
         };
+    }
+
+    /** Returns empty if access is refused, which suspends the watch and does not stop the application. */
+    private Optional<RangeResult> readKeys(KvClient db) {
+        try {
+            Range keys = Range.prefix(prefix).withKeysOnly().limit(KnownKeys.KEYS_MAX);
+            // A mock returns null.
+            return Optional.ofNullable(db.range(keys.consistency(Consistency.LINEARIZABLE)));
+        } catch (KvException failure) {
+            if (!Refusals.isOfAccess(failure) || Refusals.isOfTokenSupplier(failure)) {
+                throw failure;
+            }
+            return Optional.empty();
+        }
     }
 
     void warnOfLateStart() {

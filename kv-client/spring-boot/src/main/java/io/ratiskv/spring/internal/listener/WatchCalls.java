@@ -22,35 +22,54 @@ final class WatchCalls implements WatchListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KvListener.class);
 
     private final ListenerMethod method;
-    private final boolean wantsItems;
+    private final @Nullable KnownKeys keys;
     private final Function<Event, Object> argument;
     private final Duration shutdownTimeout;
     private final ReentrantLock calling = new ReentrantLock();
     private volatile boolean closed;
     private volatile @Nullable String trouble;
+    private volatile @Nullable String missedDeletions;
 
     /**
-     * @param wantsItems the method takes everything that a watch delivers, not only changes
+     * @param keys null if the method takes everything that a watch delivers, not only changes
      * @param argument converts a change for the method
      */
-    WatchCalls(ListenerMethod method, boolean wantsItems, Function<Event, Object> argument, Duration shutdownTimeout) {
+    WatchCalls(
+            ListenerMethod method,
+            @Nullable KnownKeys keys,
+            Function<Event, Object> argument,
+            Duration shutdownTimeout) {
         this.argument = argument;
         this.method = method;
-        this.wantsItems = wantsItems;
+        this.keys = keys;
         this.shutdownTimeout = shutdownTimeout;
     }
 
     @Override
     public void told(WatchItem item) {
-        if (wantsItems) {
+        if (keys == null) {
             call(() -> item);
-        } else if (item instanceof WatchItem.Changes changes) {
-            for (Event event : changes.events()) {
-                call(() -> argument.apply(event));
+            return;
+        }
+        // The keys that a reset adds cannot have been deleted unnoticed.
+        boolean knowsAllKeys = keys.isComplete();
+        for (Event event : keys.eventsOf(item)) {
+            call(() -> argument.apply(event));
+        }
+        if (item instanceof WatchItem.Reset reset) {
+            if (!knowsAllKeys && missedDeletions == null) {
+                missedDeletions = "may have missed deletions up to revision " + reset.revision() + ", because the"
+                        + " changes were compacted and it does not know all its keys, of which it remembers "
+                        + KnownKeys.KEYS_MAX + ". Restart the application, or take a WatchItem and handle Reset";
+                LOG.error("{} {}", method.name(), missedDeletions);
             }
-        } else if (item instanceof WatchItem.Reset reset && reset.last()) {
-            LOG.warn(
-                    "{} fell too far behind and has missed changes up to revision {}", method.name(), reset.revision());
+            if (reset.last()) {
+                LOG.warn(
+                        "{} has received only the latest state of each key up to revision {}, because the changes"
+                                + " were compacted",
+                        method.name(),
+                        reset.revision());
+            }
         }
     }
 
@@ -88,9 +107,9 @@ final class WatchCalls implements WatchListener, AutoCloseable {
                 cause -> LOG.error("{} receives no more changes, because its watch has failed", method.name(), cause));
     }
 
-    /** Why the watch is suspended, or has ended without being closed. */
+    /** Why the watch is suspended, has ended without being closed, or may have missed deletions. */
     Optional<String> trouble() {
-        return Optional.ofNullable(trouble);
+        return Optional.ofNullable(trouble).or(() -> Optional.ofNullable(missedDeletions));
     }
 
     @Override

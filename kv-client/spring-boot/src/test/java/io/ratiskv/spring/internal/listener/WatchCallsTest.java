@@ -28,7 +28,7 @@ class WatchCallsTest {
     void close_waits_for_the_running_listener_call_and_no_further_call_starts() throws Exception {
         Slow bean = new Slow();
         var method = Slow.class.getDeclaredMethod("changed", WatchItem.class);
-        WatchCalls calls = new WatchCalls(new ListenerMethod(bean, method), true, event -> event, BEYOND_TIMEOUT);
+        WatchCalls calls = new WatchCalls(new ListenerMethod(bean, method), null, event -> event, BEYOND_TIMEOUT);
         CompletableFuture<Void> items = CompletableFuture.runAsync(() -> {
             calls.told(new WatchItem.Progress(1));
             calls.told(new WatchItem.Progress(2));
