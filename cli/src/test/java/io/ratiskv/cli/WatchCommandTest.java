@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -56,7 +57,7 @@ final class WatchCommandTest {
         db.put("gone", "1");
         db.txn(Txn.of(Delete.key("gone"), Put.of("k1", "2")));
         db.store().compact();
-        CompletableFuture<Integer> run = kvctl("watch", "--all", "--from-revision", "2", "--events", "1");
+        CompletableFuture<Integer> run = kvctl("watch", "--all", "--from-revision", "2", "--reset", "--events", "1");
         await().until(() -> out.toString(UTF_8).contains("gone"));
         db.put("k1", "3");
         assertThat(run.join()).isZero();
@@ -66,6 +67,10 @@ final class WatchCommandTest {
 
         assertThat(kvctl("watch", "--all", "--from-revision", "2", "--no-reset").join())
                 .isEqualTo(5);
+        assertThat(kvctl("watch", "--all", "--from-revision", "2", "--events", "1"))
+                .succeedsWithin(TIMEOUT)
+                .isEqualTo(5);
+        assertThat(err.toString(UTF_8)).contains("with --reset, kvctl continues");
     }
 
     @Test

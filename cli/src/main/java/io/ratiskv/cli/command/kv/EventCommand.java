@@ -20,7 +20,7 @@ final class EventCommand {
     private final Console console;
     private final Encoding encoding;
     private final ExecProgram program;
-    private long failures;
+    private boolean failed;
 
     /**
      * Prepares the program.
@@ -33,8 +33,8 @@ final class EventCommand {
         this.program = new ExecProgram(console, words);
     }
 
-    long failures() {
-        return failures;
+    boolean hasFailed() {
+        return failed;
     }
 
     void run(String type, KeyValue entry) throws InterruptedException {
@@ -54,7 +54,7 @@ final class EventCommand {
         }
         int code = program.run(environment, entry.value().toArray());
         if (code != 0) {
-            failures++;
+            failed = true;
             console.note("the command exited with " + code + " for " + type + " " + encoding.encode(entry.key())
                     + " at revision " + entry.modRevision());
         }

@@ -8,6 +8,7 @@ import io.ratiskv.cli.output.Format;
 import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.cli.session.UsageException;
 import io.ratiskv.client.ClientClosedException;
+import io.ratiskv.client.CompactedException;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchItem;
@@ -24,8 +25,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "watch",
         description = "Prints changes to keys as they happen, each exactly once and in order, even across lost"
-                + " connections and leader changes. Runs until Ctrl-C or SIGTERM, then exits with 0, or"
-                + " with 1 if an --exec command failed. With -o json, prints one JSON document per line.",
+                + " connections and leader changes. Runs until Ctrl-C or SIGTERM, then exits with 0. Exits"
+                + " with 5 if it would miss changes, because they have been compacted. With -o json,"
+                + " prints one JSON document per line.",
         footer = {
             "  kvctl watch greeting                          one key",
             "  kvctl watch country/ --prefix                 every key that starts with country/",
@@ -76,9 +78,12 @@ public final class WatchCommand extends SessionCommand {
     private boolean coalesce;
 
     @Option(
-            names = "--no-reset",
-            description = "Exit with 5 if the next revision has been compacted. By default, kvctl prints the"
-                    + " current state and continues.")
+            names = "--reset",
+            description = "If the next changes have been compacted, print the current keys and continue. --snapshot"
+                    + " implies this.")
+    private boolean reset;
+
+    @Option(names = "--no-reset", hidden = true)
     private boolean noReset;
 
     @Option(names = "--events", paramLabel = "N", description = "Exit after N events.")
@@ -95,7 +100,8 @@ public final class WatchCommand extends SessionCommand {
                     + " passed to 'sh -c'. The command receives the value on standard input. Its environment"
                     + " has RATISKV_EVENT_TYPE (PUT, DELETE, SNAPSHOT, RESET), RATISKV_EVENT_KEY,"
                     + " RATISKV_EVENT_REVISION and, for text of at most 64 KiB, RATISKV_EVENT_VALUE. If a"
-                    + " command fails, the watch continues and finally exits with 1. Must be the last option.")
+                    + " command fails, kvctl prints the revision to continue from, and exits with 1. Must be the last"
+                    + " option.")
     private @Nullable List<String> exec;
 
     @Override
@@ -119,19 +125,34 @@ public final class WatchCommand extends SessionCommand {
         try {
             showAll(stream, printer, shutdown);
             printer.end();
-            if (printer.revision() > 0) {
-                session.console()
-                        .note("printed everything up to revision " + printer.revision()
-                                + "; continue with --from-revision " + (printer.revision() + 1));
-            }
+            noteHowToContinue(printer);
             return printer.failed() ? ExitCode.NO : ExitCode.OK;
         } catch (RuntimeException failure) {
+            if (failure instanceof UsageException) { // The command could not be started.
+                noteHowToContinue(printer);
+            } else if (failure instanceof CompactedException) {
+                session.console().note("changes are missing; with --reset, kvctl continues with the current keys");
+            }
             if (!shutdown.isAsked()) {
                 throw failure;
             }
             CommandLine line = spec.commandLine();
             return line.getExecutionExceptionHandler().handleExecutionException(failure, line, line.getParseResult());
         }
+    }
+
+    private void noteHowToContinue(WatchPrinter printer) {
+        if (printer.revision() >= 0) {
+            session.console()
+                    .note("printed everything up to revision " + printer.revision() + "; continue with --from-revision "
+                            + (printer.revision() + 1) + (resets() ? " --reset" : ""));
+        } else if (snapshot) {
+            session.console().note("the snapshot is incomplete; start again with --snapshot");
+        }
+    }
+
+    private boolean resets() {
+        return (reset || snapshot) && !noReset;
     }
 
     private void showAll(WatchStream stream, WatchPrinter printer, ShutdownSignal shutdown)
@@ -162,7 +183,7 @@ public final class WatchCommand extends SessionCommand {
         watch = snapshot ? watch.fromSnapshot() : watch.from(fromRevision);
         watch = previous ? watch.withPrevious() : watch;
         watch = coalesce ? watch.coalescing() : watch;
-        watch = noReset ? watch.failingWhenCompacted() : watch;
+        watch = resets() ? watch.resettingWhenCompacted() : watch.failingWhenCompacted();
         return only == null ? watch : only == Only.PUTS ? watch.onlyPuts() : watch.onlyDeletes();
     }
 }

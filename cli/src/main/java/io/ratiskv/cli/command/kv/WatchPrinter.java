@@ -26,7 +26,7 @@ final class WatchPrinter {
     private final @Nullable EventCommand command;
     private long events;
     private long stateRevision;
-    private long revision;
+    private long revision = -1;
 
     WatchPrinter(
             Output output,
@@ -45,8 +45,8 @@ final class WatchPrinter {
     }
 
     /**
-     * Handles one item. Returns false when the event limit is reached or a shutdown was requested, which is checked
-     * before each run of the program.
+     * Handles one item. Returns false when the event limit is reached, the program has failed, or a shutdown was
+     * requested, which is checked before each run of the program.
      */
     boolean show(WatchItem item, long eventsMax, BooleanSupplier stopRequested) throws InterruptedException {
         switch (item) {
@@ -56,6 +56,9 @@ final class WatchPrinter {
                         return false;
                     }
                     event(event.type().name(), event.keyValue(), event.previous(), event.expired());
+                    if (failed()) {
+                        return false;
+                    }
                     events++;
                 }
                 revision = changes.revision();
@@ -101,6 +104,9 @@ final class WatchPrinter {
                 return false;
             }
             event("DELETE", new KeyValue(key, Bytes.EMPTY, 0, part.revision(), 0, 0), Optional.empty(), false);
+            if (failed()) {
+                return false;
+            }
         }
         if (part.last()) {
             Row end = new Row()
@@ -126,6 +132,9 @@ final class WatchPrinter {
                 return false;
             }
             event(type, entry, Optional.empty(), false);
+            if (failed()) {
+                return false;
+            }
         }
         return true;
     }
@@ -171,7 +180,7 @@ final class WatchPrinter {
         return withPrevious ? row.text("previous", "") : row;
     }
 
-    /** Returns the revision up to which all events have been handled. */
+    /** Returns the revision up to which all events have been handled; -1 if there is none yet. */
     long revision() {
         return revision;
     }
@@ -180,8 +189,8 @@ final class WatchPrinter {
         rows.end(new Row());
     }
 
-    /** Returns whether any run of the program failed. */
+    /** Returns whether the program has failed. */
     boolean failed() {
-        return command != null && command.failures() > 0;
+        return command != null && command.hasFailed();
     }
 }
