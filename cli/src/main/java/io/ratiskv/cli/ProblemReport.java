@@ -14,6 +14,7 @@ import io.ratiskv.client.BackupException;
 import io.ratiskv.client.BackupFileException;
 import io.ratiskv.client.ClientClosedException;
 import io.ratiskv.client.CompactedException;
+import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.ErrorDetail.Kind;
 import io.ratiskv.client.FenceException;
 import io.ratiskv.client.FutureRevisionException;
@@ -201,6 +202,9 @@ record ProblemReport(int exitCode, String message, String next) {
         }
         if (rejected instanceof FutureRevisionException) {
             return "'kvctl status' shows the current revision";
+        }
+        if (rejected.detail().kind() == ErrorDetail.Kind.RELEASED_FENCE) {
+            return "run the write within 'kvctl lock NAME -- COMMAND', with --fence $RATISKV_FENCE";
         }
         if (rejected instanceof FenceException fenced) {
             return fenced.newestToken() == 0

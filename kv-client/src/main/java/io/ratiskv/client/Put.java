@@ -90,8 +90,8 @@ public record Put(
 
     /**
      * Deletes the key when this time has passed, unless it is written again before. A later put replaces or clears the
-     * expiry, unless it is {@link #keepingLease}. The key is never deleted early, and remains visible until it is
-     * deleted.
+     * expiry, unless it is {@link #keepingLease}. The time also passes while the cluster is down, and a linearizable
+     * read does not return the key afterwards.
      *
      * @param newTtl from 1 ms to {@link #TTL_MAX}
      * @throws InvalidArgumentException if it is out of range, if this put has a lease, or if it writes a value

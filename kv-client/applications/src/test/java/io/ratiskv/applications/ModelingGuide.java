@@ -151,7 +151,7 @@ final class ModelingGuide {
 
     Optional<String> resume(String token, Instant now) {
         String key = "sessions/" + token;
-        Optional<KeyValue> session = db.get(key).filter(found -> outlives(found, now));
+        Optional<KeyValue> session = db.get(key);
         if (session.isPresent() && !outlives(session.get(), now.plus(Duration.ofMinutes(25)))) {
             long seen = session.get().modRevision();
             Put renewal = Put.touch(Bytes.of(key)).withTtl(Duration.ofMinutes(30));

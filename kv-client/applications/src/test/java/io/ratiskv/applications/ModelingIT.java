@@ -90,8 +90,6 @@ class ModelingIT extends SharedCluster {
         withGuide(db, shop -> {
             shop.logIn("token", "5");
             Instant due = expiry(db, "sessions/token");
-            assertThat(shop.resume("token", due)).isEmpty();
-            assertThat(db.get("sessions/token").orElseThrow().version()).isEqualTo(1);
             assertThat(shop.resume("token", Instant.now())).contains("5");
             assertThat(db.get("sessions/token").orElseThrow().version()).isEqualTo(1);
             assertThat(shop.resume("token", due.minusSeconds(60))).contains("5");

@@ -10,6 +10,7 @@ import io.ratiskv.client.Compare;
 import io.ratiskv.client.Consistency;
 import io.ratiskv.client.Delete;
 import io.ratiskv.client.DeleteResult;
+import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.Event;
 import io.ratiskv.client.Fence;
 import io.ratiskv.client.FenceException;
@@ -264,12 +265,22 @@ public final class MemoryStore {
                 value, txn(Txn.of(tx.writes().toArray(Op[]::new)), fences).revision(), 1);
     }
 
+    private boolean isHeld(Fence fence) {
+        return entries.values().stream().anyMatch(entry -> entry.lease() != 0 && entry.createRevision() == fence.token());
+    }
+
     /** Applies a command completely, or rolls it back if it is rejected. */
     private <T> T apply(List<Fence> fences, Function<Command, T> body) {
         Command command = new Command(fences);
+        Optional<Fence> released = fences.stream().filter(fence -> !isHeld(fence)).findFirst();
         T result;
         try {
             result = body.apply(command);
+            if (released.isPresent()) {
+                String token = Long.toString(released.get().token());
+                throw new FenceException("no lock is held with the fencing token " + token, released.get().range(), 0, null)
+                        .initDetail(ErrorDetail.of(ErrorDetail.Kind.RELEASED_FENCE, token));
+            }
         } catch (KvException rejected) {
             for (int i = command.events.size() - 1; i >= 0; i--) {
                 Event event = command.events.get(i);

@@ -32,6 +32,7 @@ public final class TransactionRunner<T extends @Nullable Object> {
     private final TransactionBody<T> body;
     private final LongSupplier clock;
     private final Contention contention;
+    private final OverdueKeys overdue = new OverdueKeys();
     private long endNanos;
     private int attempt;
     private boolean isBodyRejected;
@@ -162,12 +163,15 @@ public final class TransactionRunner<T extends @Nullable Object> {
     private List<RangeResult> read(List<Range> wanted, List<Range> optional, long history) {
         // Leaves time for an attempt without a reservation.
         contention.beforeRead(wanted, spareNanos(0) / 4 * 3);
-        return new BatchRead(cluster, remaining(history), wanted, optional).await();
+        List<RangeResult> results = new BatchRead(cluster, remaining(history), wanted, optional).await();
+        overdue.note(results);
+        return results;
     }
 
     private long commit(BufferedTransaction tx, long history) {
         Optional<Commit> commit = tx.commit();
         if (commit.isEmpty()) {
+            overdue.requireNone(range -> new BatchRead(cluster, remaining(history), List.of(range), List.of()).await().getFirst());
             return tx.snapshotRevision().orElse(0);
         }
         if (endNanos - clock.getAsLong() <= 0) {

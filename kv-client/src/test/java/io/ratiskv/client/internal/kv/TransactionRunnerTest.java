@@ -5,7 +5,9 @@ import static io.ratiskv.client.fake.UntimedCluster.OPTIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.ratiskv.client.Bytes;
+import io.ratiskv.client.Committed;
 import io.ratiskv.client.ConflictException;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.client.Put;
@@ -16,7 +18,10 @@ import io.ratiskv.client.fake.ManualClock;
 import io.ratiskv.client.fake.UntimedCluster;
 import io.ratiskv.client.internal.cluster.Cluster;
 import io.ratiskv.client.internal.codec.KeyRpcs;
+import io.ratiskv.protocol.KeyValue;
+import io.ratiskv.protocol.RangeResponse;
 import io.ratiskv.protocol.Request.BodyCase;
+import io.ratiskv.protocol.Response;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
@@ -77,6 +82,23 @@ class TransactionRunnerTest {
                     assertThat(e).hasMessageContaining("outlasted the deadline");
                 });
         assertThat(member.seen(BodyCase.COMMIT)).isEmpty();
+    }
+
+    @Test
+    void a_read_only_body_runs_again_if_its_snapshot_has_a_key_that_had_expired() {
+        KeyValue.Builder expired = KeyValue.newBuilder()
+                .setKey(ByteString.copyFromUtf8("reset"))
+                .setModRevision(1)
+                .setExpiresAtMs(System.currentTimeMillis() - 60_000);
+        Response overdue = Response.newBuilder()
+                .setRange(RangeResponse.newBuilder().setRevision(1).addKvs(expired))
+                .build();
+        member.next(BodyCase.RANGE, FakeMember.Action.answer(overdue));
+
+        Committed<Boolean> found = new TransactionRunner<>(cluster, OPTIONS, tx -> tx.get("reset").isPresent(), clock::nanoTime, this::park).run();
+
+        assertThat(found.value()).isFalse();
+        assertThat(found.attempts()).isEqualTo(2);
     }
 
     private void park(long nanos) {

@@ -1,0 +1,56 @@
+package io.ratiskv.client.internal.kv;
+
+import io.ratiskv.client.ConflictException;
+import io.ratiskv.client.KeyValue;
+import io.ratiskv.client.Range;
+import io.ratiskv.client.RangeResult;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a read-only transaction from returning a key that had expired before it began. Its snapshot can contain such
+ * keys while the members delete a backlog, and only its first read waits for that. The client's clock selects what to
+ * check, and a linearizable read decides. Thread-safe.
+ */
+final class OverdueKeys {
+    /** Without a backlog, keys are deleted within a small part of this. */
+    private static final long GRACE_MILLIS = 1_000;
+
+    private final Instant expiredBefore = Instant.now().minusMillis(GRACE_MILLIS);
+
+    /** Keys are deleted in the order of their deadlines, so the last one stands for all. */
+    private @Nullable KeyValue last;
+
+    private Instant lastExpiry = Instant.MIN;
+    private boolean isChecked;
+
+    synchronized void note(List<RangeResult> results) {
+        for (RangeResult result : results) {
+            for (KeyValue entry : result.entries()) {
+                Instant expiry = entry.expiresAt().orElse(Instant.MAX);
+                if (expiry.isBefore(expiredBefore) && expiry.isAfter(lastExpiry)) {
+                    last = entry;
+                    lastExpiry = expiry;
+                }
+            }
+        }
+    }
+
+    /** Throws a conflict, at most once, if a key that seemed to have expired is gone. */
+    void requireNone(Function<Range, RangeResult> newest) {
+        KeyValue seen;
+        synchronized (this) {
+            seen = isChecked ? null : last;
+            isChecked = true;
+        }
+        if (seen == null) {
+            return;
+        }
+        RangeResult now = newest.apply(Range.key(seen.key()).withKeysOnly());
+        if (now.entries().stream().noneMatch(entry -> entry.modRevision() == seen.modRevision())) {
+            throw new ConflictException("'" + seen.key() + "' has expired", seen.key(), now.revision(), null);
+        }
+    }
+}
