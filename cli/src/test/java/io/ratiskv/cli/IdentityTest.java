@@ -141,6 +141,8 @@ final class IdentityTest {
         assertThat(refusal(Map.of())).contains("names kv-1:7100", "set KVCTL_DIR");
         assertThat(refusal(Map.of("KVCTL_DIR", ".ratis-kv", "KVCTL_ENDPOINTS", "kv-2:7100")))
                 .contains("unset KVCTL_ENDPOINTS or KVCTL_DIR");
+        assertThat(refusal(Map.of("KVCTL_DIR", "wiped", "KVCTL_ENDPOINTS", "kv-2:7100")))
+                .contains("unset KVCTL_ENDPOINTS or KVCTL_DIR");
         assertThat(access(Map.of("KVCTL_DIR", ".ratis-kv")).endpoints()).isEqualTo(local);
         assertThat(access(Map.of("KVCTL_CONFIG", file.toString())).endpoints()).containsExactly("kv-1:7100");
         assertThat(access(Map.of("KVCTL_ENDPOINTS", "kv-2:7100")).endpoints()).containsExactly("kv-2:7100");

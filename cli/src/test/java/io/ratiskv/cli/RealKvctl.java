@@ -73,6 +73,7 @@ public final class RealKvctl {
     EmbeddedMember embed(String... settings) throws IOException, InterruptedException {
         EmbeddedMember member = EmbeddedMember.startAlone(cluster().resolve("n1/data"), settings);
         embedded.put("KVCTL_ENDPOINTS", member.endpoint());
+        embedded.put("KVCTL_DIR", "");
         return member.awaitReady();
     }
 

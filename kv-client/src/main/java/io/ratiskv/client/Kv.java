@@ -44,7 +44,7 @@ public interface Kv {
      */
     Kv withMinRevision(long revision);
 
-    /** Returns a view that sends these fencing tokens with its writes, as protected ranges require. */
+    /** Returns a view that sends these fencing tokens with its writes, which then fail unless the locks are held. */
     Kv withFences(Fence... fences);
 
     /** Returns a view that converts keys and values to and from the application's types. */

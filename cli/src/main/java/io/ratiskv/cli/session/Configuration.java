@@ -81,8 +81,8 @@ final class Configuration {
         Optional<List<String>> named = variable(console, "KVCTL_ENDPOINTS")
                 .map(value -> checked(Arrays.asList(value.split(",")), "KVCTL_ENDPOINTS"));
         if (named.isPresent()) {
-            if (namesDirectory) {
-                requireOneCluster(named.get(), "KVCTL_ENDPOINTS", "unset KVCTL_ENDPOINTS or KVCTL_DIR");
+            if (namesDirectory && !isLocal(named.get())) {
+                throw twoClusters(named.get(), "KVCTL_ENDPOINTS", "unset KVCTL_ENDPOINTS or KVCTL_DIR");
             }
             return named;
         }
@@ -90,9 +90,9 @@ final class Configuration {
             return Optional.empty();
         }
         Optional<List<String>> filed = filedEndpoints();
-        if (options.config == null && variable(console, "KVCTL_CONFIG").isEmpty()) {
-            filed.ifPresent(endpoints -> requireOneCluster(
-                    endpoints, path.toString(), "set KVCTL_DIR to that directory, or KVCTL_CONFIG to that file"));
+        boolean isDefaultFile = options.config == null && variable(console, "KVCTL_CONFIG").isEmpty();
+        if (isDefaultFile && filed.isPresent() && localCluster().isPresent() && !isLocal(filed.get())) {
+            throw twoClusters(filed.get(), path.toString(), "set KVCTL_DIR to that directory, or KVCTL_CONFIG to that file");
         }
         return filed;
     }
@@ -102,13 +102,10 @@ final class Configuration {
                 .map(filed -> checked(Arrays.asList(filed.split(",")), "endpoints in the config file"));
     }
 
-    private void requireOneCluster(List<String> endpoints, String source, String remedy) {
-        if (localCluster().isPresent() && !isLocal(endpoints)) {
-            throw new UsageException("there is a cluster in "
-                    + clusterDirectory().path() + ", but " + source
-                    + " names " + String.join(",", endpoints) + ", so nothing was done; to choose one, " + remedy
-                    + ", or use --endpoints");
-        }
+    private UsageException twoClusters(List<String> endpoints, String source, String remedy) {
+        return new UsageException("the local cluster is that in " + clusterDirectory().path() + ", but " + source
+                + " names " + String.join(",", endpoints) + ", so nothing was done; to choose one, " + remedy
+                + ", or use --endpoints");
     }
 
     private boolean isLocal(List<String> endpoints) {

@@ -24,6 +24,9 @@ import java.util.concurrent.TimeUnit;
  * </ul>
  */
 public final class ExpiryChecks {
+    /** What a slow leader's clock has lost since its last poll of the members counts as part of the next outage. */
+    private static final long CLOCK_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1_100);
+
     private ExpiryChecks() {}
 
     /**
@@ -58,7 +61,8 @@ public final class ExpiryChecks {
                 long ttlNanos = TimeUnit.MILLISECONDS.toNanos(((ExpiryRequest.Write) write.input()).ttlMillis());
                 if (!found.contains(key)) {
                     expired.add(key);
-                    double ageMaxNanos = (read.endedNanos() - write.invokedNanos()) * clockRateMax;
+                    double ageMaxNanos = (read.endedNanos() - write.invokedNanos()) * clockRateMax
+                            + (clockRateMax - 1) * CLOCK_POLL_NANOS;
                     if (ttlNanos == 0 || ageMaxNanos < ttlNanos - TimeUnit.MILLISECONDS.toNanos(1)) {
                         early.putIfAbsent(key, new Violation(key + " has expired early", List.of(write, read)));
                     }

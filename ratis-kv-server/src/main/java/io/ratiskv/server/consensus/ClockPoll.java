@@ -25,6 +25,7 @@ final class ClockPoll {
     private final Map<String, Bounds> answers = new TreeMap<>();
     private final CompletableFuture<ClockOffset> result = new CompletableFuture<>();
     private int pending;
+    private volatile boolean isHurried;
 
     /** @param asked the number of calls of {@link #answered} and {@link #failed} that will follow */
     ClockPoll(Voters voters, int asked) {
@@ -42,23 +43,30 @@ final class ClockPoll {
         synchronized (this) {
             answers.put(member, new Bounds(wallMillis - answeredMillis - 1, wallMillis - askedMillis + 1));
         }
-        settleOne();
+        decide(1);
     }
 
     void failed() {
-        settleOne();
+        decide(1);
     }
 
-    private void settleOne() {
+    /** Lets a majority decide from now on, even if its clocks disagree. */
+    void hurry() {
+        isHurried = true;
+        decide(0);
+    }
+
+    private void decide(int settled) {
         boolean isLast;
         OptionalLong negatedMin;
         OptionalLong max;
         synchronized (this) {
-            isLast = --pending == 0;
+            pending -= settled;
+            isLast = pending == 0;
             negatedMin = leastOfMajority(bounds -> -bounds.min());
             max = leastOfMajority(Bounds::max);
         }
-        if (max.isPresent() && (isLast || max.getAsLong() + negatedMin.orElseThrow() <= AGREEMENT_MILLIS)) {
+        if (max.isPresent() && (isLast || isHurried || max.getAsLong() + negatedMin.orElseThrow() <= AGREEMENT_MILLIS)) {
             result.complete(ClockOffset.newBuilder()
                     .setMinMs(-negatedMin.orElseThrow())
                     .setMaxMs(max.getAsLong())

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * compares the first offset after an outage with the last one before it. A clock that is stepped at any other time has
  * no effect.
  *
- * <p>After an outage, writes wait until it is measured, and reads until an entry has carried the result. Neither waits
- * while no key has a time to live.
+ * <p>After an outage, writes other than renewals wait until it is measured, and reads until an entry has carried the
+ * result. Neither waits while no key has a time to live.
  *
  * <p>Thread: any; never blocks.
  */
@@ -27,7 +27,10 @@ public final class OutageMeter {
     /** A clock that is stepped forward within this time before an outage lengthens it. */
     static final long POLL_EVERY_MILLIS = 1_000;
 
-    /** Writes, which include the renewals of leases, wait no longer for a majority that Raft reaches but polls do not. */
+    /** After this time, a majority whose clocks disagree does not wait for a member that may have failed silently. */
+    static final long OTHERS_WAIT_MILLIS = 200;
+
+    /** Writes wait no longer for a majority that Raft reaches but polls do not. */
     static final long WRITES_WAIT_MILLIS = 3_000;
 
     private static final long NONE = -1;
@@ -37,12 +40,15 @@ public final class OutageMeter {
 
     private record Attempt(long outages, long begunMillis, CompletableFuture<Long> index) {}
 
+    private record Asked(long millis, ClockPoll poll) {}
+
     private final Leadership leadership;
     private final LogClock clock;
     private final LongSupplier ownWallMillis;
     private final Function<Peer, CompletableFuture<Long>> wallMillisOf;
     private final BooleanSupplier hasExpiringKeys;
     private volatile Supplier<CompletableFuture<Boolean>> entries = () -> CompletableFuture.completedFuture(false);
+    private volatile @Nullable Asked asked;
 
     // Guarded by this object's lock.
     private Measured measured = new Measured(NONE, ClockOffset.getDefaultInstance());
@@ -76,6 +82,10 @@ public final class OutageMeter {
         LogStatus status = leadership.status();
         if (status.leaderReady()) {
             var _ = advance(status, true); // The next call repeats an attempt that has failed.
+            Asked last = asked;
+            if (last != null && clock.stamp(status) - last.millis() >= OTHERS_WAIT_MILLIS) {
+                last.poll().hurry();
+            }
         }
     }
 
@@ -148,6 +158,7 @@ public final class OutageMeter {
         voters.previous().forEach(peer -> others.putIfAbsent(peer.memberId(), peer));
         others.remove(voters.self());
         ClockPoll poll = new ClockPoll(voters, others.size() + 1);
+        asked = new Asked(askedMillis, poll);
         poll.answered(voters.self(), ownWallMillis.getAsLong(), askedMillis, clock.stamp(status));
         others.forEach((id, peer) -> {
             var _ = wallMillisOf.apply(peer).whenComplete((wallMillis, failure) -> {

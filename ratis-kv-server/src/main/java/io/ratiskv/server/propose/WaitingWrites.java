@@ -76,6 +76,14 @@ final class WaitingWrites {
         return batch;
     }
 
+    /** Like {@link #poll}, but leaves all writes other than renewals waiting. */
+    synchronized List<PendingWrite> pollRenewals(int batchBytesMax, int batchCommandsMax, long budget) {
+        List<PendingWrite> batch = new ArrayList<>();
+        long before = waitingBytes;
+        renewals.drainTo(w -> take(w, batch, before - batchBytesMax, batchCommandsMax), budget);
+        return batch;
+    }
+
     private boolean take(PendingWrite write, List<PendingWrite> batch, long waitingBytesMin, int sizeMax) {
         if (!batch.isEmpty() && (batch.size() >= sizeMax || waitingBytes - write.bytes < waitingBytesMin)) {
             return false;

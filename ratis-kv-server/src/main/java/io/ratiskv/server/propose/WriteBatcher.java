@@ -247,15 +247,19 @@ public final class WriteBatcher implements AutoCloseable {
                 alarm.by(nanoTime.getAsLong());
                 return;
             }
-            if (facts.holdsWrites().test(status)) {
-                alarm.by(nanoTime.getAsLong() + limits.pipelining().after().toNanos());
-                break;
-            }
+            boolean holds = facts.holdsWrites().test(status);
             long now = nanoTime.getAsLong();
-            List<PendingWrite> batch = admitted(deadlines.shed(
-                    waiting.poll(limits.batch().bytesMax(), limits.batch().commandsMax(), intake.budget(now)), now));
+            BatchLimits.Batch size = limits.batch();
+            List<PendingWrite> polled = holds
+                    ? waiting.pollRenewals(size.bytesMax(), size.commandsMax(), intake.budget(now))
+                    : waiting.poll(size.bytesMax(), size.commandsMax(), intake.budget(now));
+            List<PendingWrite> batch = admitted(deadlines.shed(polled, now));
             if (!batch.isEmpty()) {
                 propose(status, batch);
+            }
+            if (holds) {
+                alarm.by(now + limits.pipelining().after().toNanos());
+                break;
             }
         }
         passTimeIfAsked();

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param copies for each command, what counts the queues that a message reaches, which is its cost
  * @param leaseKeys a lease's number of keys, which is the cost of revoking it
  * @param historyId the history id that entries carry while the state lacks one
- * @param holdsWrites whether a ready leader must not propose writes yet
+ * @param holdsWrites whether a ready leader must not propose writes yet, except renewals
  * @param clockOffset the offset for the entry that has just been stamped, if one is known
  */
 public record WriteFacts(

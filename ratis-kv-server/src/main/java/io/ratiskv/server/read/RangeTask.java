@@ -9,6 +9,7 @@ import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.RangeResponse;
 import io.ratiskv.protocol.SortTarget;
 import io.ratiskv.server.consensus.Refusal;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -291,7 +292,8 @@ final class RangeTask implements Runnable {
 
     private void awaitDeletion() {
         if (announced) {
-            refuse(reads.overloaded("the range has expired keys that are not deleted yet", 0));
+            refuse(Refusal.of(ErrorCode.UNAVAILABLE, "the range has expired keys that are not deleted yet")
+                    .retryAfter(Duration.ofNanos(EXPIRY_PAUSE_NANOS_MAX)));
             return;
         }
         close();

@@ -67,10 +67,12 @@ class OutageMeterTest {
     }
 
     @Test
-    void two_clocks_that_differ_without_a_third_give_both_as_bounds() {
+    void two_clocks_that_differ_while_the_third_is_silent_give_both_as_bounds() {
         meter.check();
         answer("b", WALL + HOUR);
-        fail("c");
+        assertThat(meter.holdsWrites(LEADER)).isTrue();
+
+        run(OutageMeter.OTHERS_WAIT_MILLIS);
 
         assertThat(meter.offset()).isEqualTo(offset(WALL - 1, WALL + HOUR + 1, true));
     }

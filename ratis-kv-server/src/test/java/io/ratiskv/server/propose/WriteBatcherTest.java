@@ -3,6 +3,8 @@ package io.ratiskv.server.propose;
 import static io.ratiskv.server.fakes.Outcomes.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ratiskv.protocol.LeaseKeepAliveRequest;
+import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.fakes.FakeLog;
 import java.time.Duration;
@@ -34,16 +36,22 @@ class WriteBatcherTest extends BatchedWrites {
     }
 
     @Test
-    void writes_wait_while_they_are_held_but_time_still_passes() {
+    void held_writes_wait_but_renewals_and_time_pass() {
         holdsWrites = true;
         submit("a");
         var _ = batcher.passTime();
         propose.runAll();
-        assertThat(log.batchSizes()).containsExactly(0);
+        Command renewal = Command.newBuilder()
+                .setLeaseKeepAlive(LeaseKeepAliveRequest.newBuilder().addIds(7))
+                .build();
+        batcher.submit(renewal, clock.in(TIMEOUT), outcomes.of("renewal"));
+        tickAfter(BESIDE_AFTER);
+        assertThat(log.batchSizes()).containsExactly(0, 1);
+        assertThat(log.proposal(1).batch().getCommands(0)).isEqualTo(renewal);
 
         holdsWrites = false;
         tickAfter(BESIDE_AFTER);
-        assertThat(log.batchSizes()).containsExactly(0, 1);
+        assertThat(log.batchSizes()).containsExactly(0, 1, 1);
     }
 
     @Test

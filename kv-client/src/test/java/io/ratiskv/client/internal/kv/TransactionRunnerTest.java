@@ -93,7 +93,7 @@ class TransactionRunnerTest {
         Response overdue = Response.newBuilder()
                 .setRange(RangeResponse.newBuilder().setRevision(1).addKvs(expired))
                 .build();
-        member.next(BodyCase.RANGE, FakeMember.Action.answer(overdue));
+        member.next(BodyCase.RANGE, (fake, request, out) -> fake.answer(out, request, overdue));
 
         Committed<Boolean> found = new TransactionRunner<>(cluster, OPTIONS, tx -> tx.get("reset").isPresent(), clock::nanoTime, this::park).run();
 
