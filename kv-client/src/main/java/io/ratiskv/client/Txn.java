@@ -13,58 +13,63 @@ import java.util.List;
  *         .then(Put.of("stock/7", "2"), Put.of("order/99", "7"))
  *         .otherwise(Range.key("stock/7")));
  * }</pre>
- *
- * @param etcdCompares see {@link #withEtcdCompares}
  */
-public record Txn(List<Compare> compares, List<Op> success, List<Op> failure, boolean etcdCompares) implements Op {
+public sealed interface Txn extends Op permits TxnValue {
+    /** Returns the conditions. */
+    List<Compare> compares();
 
-    public Txn {
-        compares = List.copyOf(compares);
-        success = List.copyOf(success);
-        failure = List.copyOf(failure);
-    }
+    /** Returns the operations that run if all conditions hold. */
+    List<Op> success();
 
-    /** Creates a transaction whose comparisons see the writes that precede them. */
-    public Txn(List<Compare> compares, List<Op> success, List<Op> failure) {
-        this(compares, success, failure, false);
-    }
+    /** Returns the operations that run otherwise. */
+    List<Op> failure();
+
+    /** See {@link #withEtcdCompares}. */
+    boolean etcdCompares();
+
+
 
     /**
      * Returns a transaction with these conditions, all of which must be true. Without conditions, the success branch
      * runs.
      */
-    public static Txn when(Compare... compares) {
-        return new Txn(List.of(compares), List.of(), List.of());
+    static Txn when(Compare... compares) {
+        return of(List.of(compares), List.of(), List.of());
     }
 
     /** Returns an unconditional transaction of these operations. */
-    public static Txn of(Op... operations) {
-        return new Txn(List.of(), List.of(operations), List.of());
+    static Txn of(Op... operations) {
+        return of(List.of(), List.of(operations), List.of());
+    }
+
+    /** Returns a transaction with these conditions and branches. */
+    static Txn of(List<Compare> compares, List<Op> success, List<Op> failure) {
+        return new TxnValue(compares, success, failure, false);
     }
 
     /** Adds a condition that must also be true. */
-    public Txn and(Compare compare) {
-        List<Compare> all = new ArrayList<>(compares);
+    default Txn and(Compare compare) {
+        List<Compare> all = new ArrayList<>(compares());
         all.add(compare);
-        return new Txn(all, success, failure, etcdCompares);
+        return new TxnValue(all, success(), failure(), etcdCompares());
     }
 
     /** Appends operations to the success branch. */
-    public Txn then(Op... operations) {
-        return new Txn(compares, joined(success, operations), failure, etcdCompares);
+    default Txn then(Op... operations) {
+        return new TxnValue(compares(), joined(success(), operations), failure(), etcdCompares());
     }
 
     /** Appends operations to the failure branch. */
-    public Txn otherwise(Op... operations) {
-        return new Txn(compares, success, joined(failure, operations), etcdCompares);
+    default Txn otherwise(Op... operations) {
+        return new TxnValue(compares(), success(), joined(failure(), operations), etcdCompares());
     }
 
     /**
      * Evaluates comparisons as etcd does: all of them, those of nested transactions too, see the state before the
      * transaction, and a range without keys counts as one absent key. Call this on the outermost transaction.
      */
-    public Txn withEtcdCompares() {
-        return new Txn(compares, success, failure, true);
+    default Txn withEtcdCompares() {
+        return new TxnValue(compares(), success(), failure(), true);
     }
 
     private static List<Op> joined(List<Op> list, Op... more) {

@@ -56,7 +56,7 @@ class OversizedInputTest {
     void a_transaction_that_repeats_its_parts_beyond_the_size_of_a_request_is_not_converted() {
         Txn txn = Txn.of(Range.key("a"));
         for (int level = 1; level < 16; level++) {
-            txn = new Txn(List.of(), Collections.nCopies(8, txn), List.of());
+            txn = Txn.of(List.of(), Collections.nCopies(8, txn), List.of());
         }
         Txn huge = txn;
 

@@ -70,7 +70,7 @@ class TransactionModelTest {
                         .isEqualTo(seen);
                 tx.close();
                 commit = tx.commit().orElseThrow();
-                db.txn(new Txn(List.of(), commit.writes(), List.of()));
+                db.txn(Txn.of(List.of(), commit.writes(), List.of()));
                 assertThat(text(db.range(Range.all()).entries().stream())).isEqualTo(text(model));
             }
         }

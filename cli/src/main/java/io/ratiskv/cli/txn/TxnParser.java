@@ -96,7 +96,7 @@ public final class TxnParser {
         boolean acts = take("then") || (!checked && !peek().is("else"));
         List<Op> success = acts ? steps(depth) : List.of();
         List<Op> failure = take("else") ? steps(depth) : List.of();
-        return new Txn(checks, success, failure);
+        return Txn.of(checks, success, failure);
     }
 
     private List<Op> steps(int depth) throws TxnSyntaxException {

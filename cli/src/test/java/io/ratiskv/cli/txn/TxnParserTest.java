@@ -142,7 +142,7 @@ final class TxnParserTest {
                         compares().list().ofMaxSize(3),
                         steps.list().ofMinSize(1).ofMaxSize(3),
                         steps.list().ofMaxSize(3))
-                .as((List<Compare> checks, List<Op> then, List<Op> otherwise) -> new Txn(checks, then, otherwise));
+                .as((List<Compare> checks, List<Op> then, List<Op> otherwise) -> Txn.of(checks, then, otherwise));
     }
 
     private static Arbitrary<Bytes> words() {

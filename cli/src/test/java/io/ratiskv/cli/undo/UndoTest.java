@@ -266,7 +266,7 @@ final class UndoTest {
                     throw new ConflictException("conflict", event.key(), event.revision(), null);
                 }
             }
-            lastCommit = Optional.of(txn(new Txn(List.of(), writes, List.of())));
+            lastCommit = Optional.of(txn(Txn.of(List.of(), writes, List.of())));
             Runnable after = afterCommit;
             afterCommit = () -> {};
             after.run();

@@ -104,7 +104,7 @@ final class Observed {
     }
 
     private static Txn withoutFence(Txn txn) {
-        return new Txn(
+        return Txn.of(
                 txn.compares().stream()
                         .filter(compare -> !compare.keys().start().utf8().startsWith(PROCESSES))
                         .toList(),

@@ -237,14 +237,14 @@ final class CostIT {
     private void commit(int count, IntFunction<Op> operation) {
         List<Op> parts = new ArrayList<>();
         for (int first = sent; first < sent + count; first += 100) {
-            parts.add(new Txn(
+            parts.add(Txn.of(
                     List.of(),
                     IntStream.range(first, Math.min(first + 100, sent + count))
                             .mapToObj(operation)
                             .toList(),
                     List.of()));
         }
-        fixture.db().txn(new Txn(List.of(), parts, List.of()));
+        fixture.db().txn(Txn.of(List.of(), parts, List.of()));
         sent += count;
     }
 

@@ -51,7 +51,7 @@ final class RecordedHistory {
             }
             List<Op> changes =
                     lines.stream().skip(1).map(RecordedHistory::change).toList();
-            assertThat(db.txn(new Txn(List.of(), changes, List.of())).revision())
+            assertThat(db.txn(Txn.of(List.of(), changes, List.of())).revision())
                     .isEqualTo(revision);
         }
     }

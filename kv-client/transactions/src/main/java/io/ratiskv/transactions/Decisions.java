@@ -67,7 +67,7 @@ final class Decisions {
         List<Op> failure = List.of(
                 Range.key(keys.process(id.process())),
                 abort(id, branches, "its process was silent for too long, or a key that it had read has changed", now));
-        return new Txn(compares, success, failure);
+        return Txn.of(compares, success, failure);
     }
 
     /**
@@ -82,7 +82,7 @@ final class Decisions {
         Txn abort = abort(id, branches, "its root had no answer from the store", now);
         List<Compare> compares = new ArrayList<>(abort.compares());
         compares.add(Compare.exists(keys.process(id.process())));
-        return new Txn(compares, abort.success(), abort.failure());
+        return Txn.of(compares, abort.success(), abort.failure());
     }
 
     /**
@@ -95,12 +95,12 @@ final class Decisions {
         List<Op> success = new ArrayList<>();
         success.add(aborted(id, reason, now));
         byDatabase(branches).keySet().forEach(database -> success.add(pendingRecord(database, id, List.of(), now)));
-        return new Txn(List.of(Compare.absent(keys.decision(id))), success, List.of(Range.key(keys.decision(id))));
+        return Txn.of(List.of(Compare.absent(keys.decision(id))), success, List.of(Range.key(keys.decision(id))));
     }
 
     /** Tells the databases of further branches about an abort that a participant has recorded without knowing them. */
     Txn extendAbort(TransactionId id, KeyValue abort, Collection<BranchName> branches, long now) {
-        return new Txn(
+        return Txn.of(
                 List.of(Compare.modRevision(keys.decision(id)).equalTo(abort.modRevision())),
                 byDatabase(branches).keySet().stream()
                         .<Op>map(database -> pendingRecord(database, id, List.of(), now))
@@ -114,7 +114,7 @@ final class Decisions {
      */
     Txn presumeAbort(TransactionId id, String database, String reason, long now) {
         Txn lookUp = lookUp(id, database);
-        return new Txn(lookUp.compares(), List.of(aborted(id, reason, now)), lookUp.failure());
+        return Txn.of(lookUp.compares(), List.of(aborted(id, reason, now)), lookUp.failure());
     }
 
     /**
@@ -123,13 +123,13 @@ final class Decisions {
      */
     Txn fenceRoot(TransactionId id, String database) {
         Txn lookUp = lookUp(id, database);
-        return new Txn(lookUp.compares(), List.of(Delete.key(keys.process(id.process()))), lookUp.failure());
+        return Txn.of(lookUp.compares(), List.of(Delete.key(keys.process(id.process()))), lookUp.failure());
     }
 
     /** Reads what {@link #presumeAbort} reads, and writes nothing. Succeeds if the transaction is undecided. */
     Txn lookUp(TransactionId id, String database) {
         List<String> records = List.of(keys.decision(id), keys.branches(database, id), keys.damage(database, id));
-        return new Txn(
+        return Txn.of(
                 records.stream().map(Compare::absent).toList(),
                 List.of(),
                 records.stream().<Op>map(Range::key).toList());

@@ -43,6 +43,6 @@ final class Gaps {
         // A restore compacts all revisions, so this read fails the request in any later history.
         List<Op> success = new ArrayList<>(List.of(root.atRevision(revision)));
         success.addAll(request.success());
-        return Optional.of(store.txn(new Txn(request.compares(), success, request.failure())));
+        return Optional.of(store.txn(Txn.of(request.compares(), success, request.failure())));
     }
 }

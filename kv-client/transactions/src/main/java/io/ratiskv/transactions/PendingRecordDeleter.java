@@ -50,7 +50,7 @@ final class PendingRecordDeleter {
             if (waiting.drainTo(next, BATCH_SIZE) == 0) {
                 return;
             }
-            store.async().txn(new Txn(List.of(), next, List.of())).exceptionally(e -> {
+            store.async().txn(Txn.of(List.of(), next, List.of())).exceptionally(e -> {
                 Transactions.LOG.log(
                         Level.DEBUG, "could not delete records of finished work; recovery deletes them later", e);
                 return null;

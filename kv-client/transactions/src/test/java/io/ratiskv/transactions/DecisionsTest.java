@@ -317,6 +317,6 @@ final class DecisionsTest {
         List<Op> failure = request.failure().stream()
                 .map(op -> op instanceof Txn txn ? without(txn, omissions) : op)
                 .toList();
-        return new Txn(compares, request.success(), failure);
+        return Txn.of(compares, request.success(), failure);
     }
 }

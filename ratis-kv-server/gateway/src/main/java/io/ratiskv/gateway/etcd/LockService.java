@@ -36,7 +36,7 @@ final class LockService {
     }
 
     private CompletableFuture<UnlockResponse> unlock(UnlockRequest request, Call call) {
-        Txn release = new Txn(List.of(), WaiterKeys.of(request.getKey()).deletes(), List.of());
+        Txn release = Txn.of(List.of(), WaiterKeys.of(request.getKey()).deletes(), List.of());
         return call.resume(call.db().txn(release))
                 .thenApply(result -> UnlockResponse.newBuilder()
                         .setHeader(cluster.header(result.revision()))

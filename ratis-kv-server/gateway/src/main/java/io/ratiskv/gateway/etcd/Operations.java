@@ -33,7 +33,7 @@ final class Operations {
 
     /** Has no effect, and exceeds the limit of every member. */
     private static final Txn TOO_LONG =
-            new Txn(List.of(), List.of(), Collections.nCopies(OPERATIONS_MAX + 1, Range.key("limit")));
+            Txn.of(List.of(), List.of(), Collections.nCopies(OPERATIONS_MAX + 1, Range.key("limit")));
 
     private Operations() {}
 
@@ -90,7 +90,7 @@ final class Operations {
         }
         List<Compare> compares =
                 request.getCompareList().stream().map(Operations::compare).toList();
-        return new Txn(
+        return Txn.of(
                 compares,
                 operations(request.getSuccessList(), operationsMax - longest),
                 operations(request.getFailureList(), operationsMax - longest));

@@ -80,6 +80,6 @@ public record WaiterKeys(List<Bytes> all) {
     }
 
     Txn deleteIf(Compare condition) {
-        return new Txn(List.of(condition), deletes(), List.of());
+        return Txn.of(List.of(condition), deletes(), List.of());
     }
 }

@@ -75,7 +75,7 @@ final class CommitRoute {
             throw Problem.invalid("", "has no comparison and no operation");
         }
         body.objects("fences").forEach(json -> fences.add(Fences.read(json)));
-        Txn txn = new Txn(comparisons.stream().map(Comparison::compare).toList(), operations, List.of());
+        Txn txn = Txn.of(comparisons.stream().map(Comparison::compare).toList(), operations, List.of());
         return call.inTurn(
                         operations.size(),
                         () -> call.client()

@@ -116,7 +116,7 @@ final class KeyRoutes {
         Tag.of(call, IF_MATCH).ifPresent(tag -> conditions.add(tag.compare(call.bytes("key"), true)));
         Tag.of(call, IF_NONE_MATCH).ifPresent(tag -> conditions.add(tag.compare(call.bytes("key"), false)));
         return call.client()
-                .txn(new Txn(conditions, List.of(operation), List.of()))
+                .txn(Txn.of(conditions, List.of(operation), List.of()))
                 .thenApply(result -> {
                     if (!result.succeeded()) {
                         throw preconditionFailed();

@@ -317,7 +317,7 @@ final class OutboxRetention implements RowRetention {
         String key = JobKeys.lineageKey(job);
         TxnResult result = StoreCalls.commit(
                 db,
-                new Txn(
+                Txn.of(
                         List.of(
                                 Compare.modRevision(JobKeys.receiptKey(job)).equalTo(state.revision()),
                                 Compare.modRevision(key).equalTo(before.head().revision())),

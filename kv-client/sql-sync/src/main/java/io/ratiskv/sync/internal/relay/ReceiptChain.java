@@ -180,12 +180,12 @@ public final class ReceiptChain {
         List<Op> all = new ArrayList<>(guards);
         for (int from = 0; from < operations.size(); from += NESTED_OPERATIONS_MAX) {
             int to = Math.min(operations.size(), from + NESTED_OPERATIONS_MAX);
-            all.add(new Txn(List.of(), operations.subList(from, to), List.of()));
+            all.add(Txn.of(List.of(), operations.subList(from, to), List.of()));
         }
         all.add(Put.of(Bytes.of(key), receipt.encode()));
         all.addAll(retention.operations(receipt, !operations.isEmpty()));
         TxnResult result = StoreCalls.commit(
-                db, new Txn(List.of(Compare.modRevision(key).equalTo(latestRevision)), all, List.of()));
+                db, Txn.of(List.of(Compare.modRevision(key).equalTo(latestRevision)), all, List.of()));
         if (result.succeeded()) {
             appended = receipt;
             appendedRevision = result.revision();
