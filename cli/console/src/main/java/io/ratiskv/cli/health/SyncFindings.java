@@ -52,17 +52,8 @@ public final class SyncFindings {
         }
     }
 
-    /**
-     * Examines all jobs.
-     *
-     * @throws KvException if the cluster does not respond or denies access to {@code sync/}
-     */
-    public static List<Finding> examine(Kv db) {
-        return of(TableSync.reported(db));
-    }
-
-    /** The finding for a failure of {@link #examine}. */
-    public static Finding notExamined(KvException failure) {
+    /** The finding for a failure to read the jobs. */
+    static Finding notExamined(KvException failure) {
         return new Finding(
                 Severity.NOTE,
                 "",

@@ -58,7 +58,7 @@ public final class TransactionFindings {
      *
      * @throws KvException if the cluster does not respond or denies access to the default namespace
      */
-    public static List<Finding> examine(KvClient db) {
+    private static List<Finding> examine(KvClient db) {
         List<Finding> all = new ArrayList<>(examine(db, Namespace.DEFAULT));
         try {
             Namespace.Found found = Namespace.find(db);
@@ -104,7 +104,7 @@ public final class TransactionFindings {
     }
 
     /** The finding for a failure of {@link #examine}. */
-    public static Finding notExamined(KvException failure) {
+    private static Finding notExamined(KvException failure) {
         return new Finding(
                 Severity.NOTE,
                 "",

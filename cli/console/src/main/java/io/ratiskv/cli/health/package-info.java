@@ -1,6 +1,6 @@
 /**
  * Collects the status, metrics and probes of members, and diagnoses problems. Start with
- * {@link io.ratiskv.cli.health.Doctor}.
+ * {@link io.ratiskv.cli.health.Diagnosis}.
  *
  * <p>Not here: output.
  */

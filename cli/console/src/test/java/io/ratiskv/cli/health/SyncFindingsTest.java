@@ -51,7 +51,6 @@ final class SyncFindingsTest {
     void the_age_of_each_set_is_shown_and_is_a_warning_after_a_minute_even_without_lag() {
         ReportedJobs.reportSet(db, "shop", CAPTURE, State.RUNNING, Duration.ofSeconds(3));
         only(Severity.NOTE, "capture shop, whose consistent state is 3.0s old, is up to date");
-        assertThat(SyncFindings.examine(db)).isEmpty();
 
         for (State state : List.of(State.RUNNING, State.LOADING)) {
             ReportedJobs.reportSet(db, "shop", CAPTURE, state, LATE);

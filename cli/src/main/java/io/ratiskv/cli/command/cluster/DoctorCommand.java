@@ -3,15 +3,10 @@ package io.ratiskv.cli.command.cluster;
 import io.ratiskv.cli.command.common.HttpOptions;
 import io.ratiskv.cli.command.common.MemberScraper;
 import io.ratiskv.cli.command.common.SessionCommand;
-import io.ratiskv.cli.health.ContentionFindings;
-import io.ratiskv.cli.health.Doctor;
+import io.ratiskv.cli.health.Diagnosis;
 import io.ratiskv.cli.health.Finding;
-import io.ratiskv.cli.health.HistoryFindings;
 import io.ratiskv.cli.health.MemberReport;
 import io.ratiskv.cli.health.MemberView;
-import io.ratiskv.cli.health.RestrictionFindings;
-import io.ratiskv.cli.health.SyncFindings;
-import io.ratiskv.cli.health.TransactionFindings;
 import io.ratiskv.cli.output.Format;
 import io.ratiskv.cli.output.Output;
 import io.ratiskv.cli.output.Row;
@@ -19,10 +14,8 @@ import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.client.KvClient;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -46,8 +39,7 @@ public final class DoctorCommand extends SessionCommand {
     public Integer call() throws IOException {
         List<String> endpoints = session.endpoints();
         List<MemberReport> reports = new ArrayList<>();
-        List<Finding> waiting = new ArrayList<>();
-        List<Finding> restrictions = List.of();
+        Diagnosis diagnosis;
         try (KvClient db = session.connect()) {
             List<MemberView> views = MemberView.ask(db, endpoints);
             ClusterNotes.explainTimeouts(session, views);
@@ -58,23 +50,9 @@ public final class DoctorCommand extends SessionCommand {
                 String address = addresses.get(i);
                 reports.add(MemberReport.of(view, scraper.location(view, address), scraper.scrape(view, address)));
             }
-            HistoryFindings.unacceptedRestore(views).ifPresent(waiting::add);
-            Optional<MemberReport> leader =
-                    reports.stream().filter(MemberReport::leads).findFirst();
-            if (leader.isPresent()) {
-                waiting.addAll(TransactionFindings.ask(db));
-                waiting.addAll(SyncFindings.ask(db));
-                waiting.addAll(ContentionFindings.ask(db, leader.get()));
-                RestrictionFindings checked = RestrictionFindings.ask(db, leader.get(), reports);
-                restrictions = checked.found();
-                waiting.addAll(checked.notExamined());
-            }
+            diagnosis = Diagnosis.ask(db, views, reports);
         }
-        List<Finding> findings = new ArrayList<>(Doctor.diagnose(reports));
-        waiting.stream().distinct().forEach(findings::add);
-        boolean hasNoProblems = findings.isEmpty();
-        findings.addAll(restrictions);
-        findings.sort(Comparator.comparing(Finding::severity));
+        List<Finding> findings = diagnosis.findings();
         boolean healthy = findings.stream().allMatch(finding -> finding.severity() == Finding.Severity.NOTE);
         List<String> unread = reports.stream()
                 .filter(report ->
@@ -89,7 +67,7 @@ public final class DoctorCommand extends SessionCommand {
                         .number("unread", unread.size()));
         if (!unread.isEmpty()) {
             session.console().note("the diagnosis is incomplete: could not read " + String.join(", ", unread));
-        } else if (hasNoProblems) {
+        } else if (diagnosis.problems().isEmpty()) {
             int count = reports.size();
             session.console().note(count + (count == 1 ? " member" : " members") + " examined: no problems found");
         }

@@ -55,7 +55,7 @@ final class ClusterPage {
                 .number("term", leader.map(MemberStatus::term).orElse(0L))
                 .number("revision", leader.map(MemberStatus::revision).orElse(0L))
                 .list("members", state.members(), view -> member(view, state.pulse(view), committed))
-                .list("findings", members.allFindings(state), ClusterPage::finding)
+                .list("findings", members.findings(state), ClusterPage::finding)
                 .list(
                         "elections",
                         state.elections(),

@@ -1,20 +1,16 @@
 package io.ratiskv.cli.console.api;
 
-import io.ratiskv.cli.health.Doctor;
+import io.ratiskv.cli.health.Diagnosis;
 import io.ratiskv.cli.health.Finding;
-import io.ratiskv.cli.health.HistoryFindings;
 import io.ratiskv.cli.health.MemberReport;
 import io.ratiskv.cli.health.MemberView;
 import io.ratiskv.cli.health.Scrape;
 import io.ratiskv.cli.health.ScrapeInterval;
-import io.ratiskv.cli.health.SyncFindings;
-import io.ratiskv.cli.health.TransactionFindings;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.MemberFigures;
 import io.ratiskv.client.PermissionDeniedException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,6 +25,12 @@ import org.jspecify.annotations.Nullable;
 public final class MemberPoller {
     /** A hung member must not delay the statistics of the others. */
     private static final Duration ANSWER_TIME = Duration.ofMillis(1_500);
+
+    /** Before an outage is reported. On a busy machine, opening the connections alone takes seconds. */
+    private static final Duration OUTAGE_TIME = Duration.ofSeconds(10);
+
+    /** Only members that have just responded are asked for their metrics, so a late response is merely slow. */
+    private static final Duration SCRAPE_TIME = Duration.ofSeconds(5);
 
     /** Metrics are some hundred KiB of text, and cost a member milliseconds. */
     private static final Duration SCRAPE_EVERY = Duration.ofSeconds(5);
@@ -47,7 +49,7 @@ public final class MemberPoller {
             List<MemberView> members,
             Map<String, ScrapeInterval> pulses,
             Map<String, Scrape> scrapes,
-            List<Finding> findings,
+            List<MemberReport> reports,
             List<Elections.Election> elections) {
         Optional<MemberView> leader() {
             return MemberView.leader(members);
@@ -65,8 +67,7 @@ public final class MemberPoller {
     private final Map<String, Timed> before = new HashMap<>();
     private final Map<String, Timed> newest = new HashMap<>();
     private final Elections elections;
-    private final RecentFindings transactions;
-    private final RecentFindings syncJobs;
+    private final RecentFindings examinations;
     private long scrapeAtNanos = System.nanoTime();
     private boolean isDenied;
 
@@ -74,25 +75,24 @@ public final class MemberPoller {
         this.db = db;
         this.endpoints = endpoints;
         this.elections = elections;
-        this.transactions = new RecentFindings(
-                () -> TransactionFindings.examine(db), TransactionFindings::notExamined, System::nanoTime);
-        this.syncJobs = new RecentFindings(() -> SyncFindings.examine(db), SyncFindings::notExamined, System::nanoTime);
+        this.examinations = new RecentFindings(db, System::nanoTime);
     }
 
-    /** Everything that {@code kvctl doctor} reports, worst first. Findings from the store require a leader. */
-    List<Finding> allFindings(ClusterState state) {
-        List<Finding> all = new ArrayList<>(state.findings());
-        if (state.leader().isPresent()) {
-            all.addAll(transactions.get());
-            all.addAll(syncJobs.get());
-        }
-        all.sort(Comparator.comparing(Finding::severity));
-        return all;
+    /** Returns what {@code kvctl doctor} reports to this user, most severe first. */
+    List<Finding> findings(ClusterState state) {
+        return Diagnosis.of(
+                        state.members(),
+                        state.reports(),
+                        leader -> examinations.get(leader, state.reports(), ANSWER_TIME))
+                .findings();
     }
 
     /** @throws PermissionDeniedException if the members reject this user, which would otherwise look like an outage */
     synchronized ClusterState poll() {
         List<MemberView> views = MemberView.ask(db, endpoints, ANSWER_TIME);
+        if (looksLikeOutage(views) && views.stream().anyMatch(MemberView::isLate)) {
+            views = MemberView.ask(db, endpoints, OUTAGE_TIME);
+        }
         if (views.stream().allMatch(view -> view.status().isEmpty())) {
             views.stream().filter(MemberView::isDenied).findFirst().ifPresent(refusing -> {
                 throw new PermissionDeniedException(refusing.problem(), null).initDetail(refusing.detail());
@@ -108,28 +108,21 @@ public final class MemberPoller {
                 .ifPresent(now -> elections.leads(now.memberId(), now.term()));
         Map<String, Scrape> scrapes = new LinkedHashMap<>();
         Map<String, ScrapeInterval> pulses = new LinkedHashMap<>();
-        List<MemberReport> exams = new ArrayList<>();
+        List<MemberReport> reports = new ArrayList<>();
         for (MemberView view : views) {
             Timed now = newest.get(view.endpoint());
             Scrape scrape = now == null ? Scrape.NONE : now.scrape();
             scrapes.put(view.endpoint(), scrape);
             pulse(before.get(view.endpoint()), now).ifPresent(pulse -> pulses.put(view.endpoint(), pulse));
-            exams.add(MemberReport.of(view, "", scrape));
+            reports.add(MemberReport.of(view, view.endpoint(), scrape));
         }
-        return new ClusterState(views, pulses, scrapes, findings(views, exams), elections.newestFirst());
+        return new ClusterState(views, pulses, scrapes, reports, elections.newestFirst());
     }
 
-    private List<Finding> findings(List<MemberView> views, List<MemberReport> exams) {
-        List<Finding> findings = new ArrayList<>(Doctor.diagnose(exams));
-        HistoryFindings.unacceptedRestore(views).ifPresent(findings::add);
-        if (isDenied) {
-            findings.add(new Finding(
-                    Finding.Severity.NOTE,
-                    "",
-                    "disks, clocks and load are not checked: none of your roles grants observe",
-                    "kvctl role grant ROLE observe"));
-        }
-        return findings;
+    private static boolean looksLikeOutage(List<MemberView> views) {
+        long responding =
+                views.stream().filter(view -> view.status().isPresent()).count();
+        return MemberView.leader(views).isEmpty() || 2 * responding <= views.size();
     }
 
     private static Optional<ScrapeInterval> pulse(@Nullable Timed before, @Nullable Timed now) {
@@ -162,11 +155,12 @@ public final class MemberPoller {
                         }));
             }
         }
+        long endNanos = System.nanoTime() + SCRAPE_TIME.toNanos();
         answers.forEach((endpoint, answer) -> {
             try {
                 newest.put(
                         endpoint,
-                        answer.orTimeout(ANSWER_TIME.toMillis(), TimeUnit.MILLISECONDS)
+                        answer.orTimeout(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
                                 .join());
             } catch (CompletionException failed) {
                 // An unresponsive member is already reported as a finding.

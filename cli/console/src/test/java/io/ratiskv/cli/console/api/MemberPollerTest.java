@@ -1,11 +1,21 @@
 package io.ratiskv.cli.console.api;
 
+import static io.ratiskv.client.memory.MemoryKv.only;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ratiskv.cli.health.FakeMembers;
+import io.ratiskv.client.AsyncAdmin;
+import io.ratiskv.client.AsyncKvClient;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.MemberRole;
 import io.ratiskv.client.PermissionDeniedException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class MemberPollerTest {
@@ -21,6 +31,23 @@ final class MemberPollerTest {
 
         assertThatThrownBy(denied::poll).isInstanceOf(PermissionDeniedException.class);
         assertThat(down.poll().members()).hasSize(2);
+    }
+
+    @Test
+    @Tag("extended")
+    void a_slow_first_response_is_not_reported_as_an_outage() {
+        AsyncAdmin member = new FakeMembers("n1", MemberRole.LEADER).async().admin();
+        AtomicBoolean isConnected = new AtomicBoolean();
+        InvocationHandler slow = (_, method, arguments) -> method.getName().equals("status")
+                ? isConnected.getAndSet(true) ? member.status((String) arguments[0]) : new CompletableFuture<>()
+                : CompletableFuture.failedFuture(new PermissionDeniedException("no figures", null));
+        Object admin = Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {AsyncAdmin.class}, slow);
+        KvClient db = only(KvClient.class, "async", _ -> only(AsyncKvClient.class, "admin", _ -> admin));
+
+        assertThat(new MemberPoller(db, ENDPOINTS.subList(0, 1), elections)
+                        .poll()
+                        .leader())
+                .isPresent();
     }
 
     @Test
