@@ -172,11 +172,8 @@ final class OneMemberIT {
         kvctl.here("put", "seen/1", "second").expect(0);
         kvctl.here("put", "seen/1", "third").expect(0);
 
-        String present = browser.get("key/history?key=seen/1").body();
-        assertThat(present).containsSubsequence("third", "second").doesNotContain("first");
-        String created = present.replaceAll(".*\"next\":\"([0-9]+)\".*", "$1");
-        assertThat(browser.get("key/history?key=seen/1&page=" + created).body())
-                .containsSubsequence("\"type\":\"delete\"", "\"text\":\"first\"")
+        assertThat(browser.get("key/history?key=seen/1").body())
+                .containsSubsequence("third", "second", "\"type\":\"delete\"", "\"text\":\"first\"")
                 .contains("\"next\":null");
 
         String written = kvctl.here("put", "seen/2", "v", "--ttl", "1h").out().replaceAll("\\D", "");

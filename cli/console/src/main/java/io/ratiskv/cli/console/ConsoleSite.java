@@ -157,9 +157,13 @@ final class ConsoleSite implements WebSite, AutoCloseable {
             return CompletableFuture.completedFuture(watch(visitor, request));
         }
         Query query = new Query(request.query());
+        String question = name + request.query();
+        if (request.header("Cache-Control").equals("no-cache")) {
+            visitor.answers().forget(question);
+        }
         return visitor.answers()
                 .answer(
-                        name + request.query(),
+                        question,
                         name.equals("cluster") ? CLUSTER_GOOD_MAX : ResponseCache.GOOD_MAX,
                         () -> work(
                                 request,

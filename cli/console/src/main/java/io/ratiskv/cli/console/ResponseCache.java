@@ -82,6 +82,11 @@ final class ResponseCache {
         kept.remove(question, asked);
     }
 
+    /** Drops one response, for a page that knows it to be outdated. */
+    synchronized void forget(String question) {
+        kept.remove(question);
+    }
+
     /** Clears the cache after a write, so that subsequent requests see the change. */
     synchronized void forget() {
         kept.clear();

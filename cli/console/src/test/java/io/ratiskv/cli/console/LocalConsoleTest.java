@@ -1,5 +1,6 @@
 package io.ratiskv.cli.console;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.Bytes;
@@ -9,6 +10,8 @@ import io.ratiskv.client.Queues;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.TooLargeException;
+import io.ratiskv.client.Txn;
+import io.ratiskv.client.TxnResult;
 import io.ratiskv.client.memory.MemoryKv;
 import java.io.IOException;
 import java.net.CookieManager;
@@ -54,6 +57,13 @@ final class LocalConsoleTest {
                 throw new TooLargeException("range", answerBytesMax, bytes, "too large");
             }
             return found;
+        }
+
+        @Override
+        public TxnResult txn(Txn txn) {
+            return txn.success().stream().anyMatch(Message.class::isInstance)
+                    ? MEMBER.client().txn(txn)
+                    : super.txn(txn);
         }
 
         @Override
@@ -232,6 +242,7 @@ final class LocalConsoleTest {
         assertThat(post("api/queue/pause", "{\"queue\":\"o<b>\"}").body()).isEqualTo("{\"changed\":1}");
         assertThat(get("api/queues").body()).contains("\"paused\":true");
         assertThat(get("api/queue?name=none").statusCode()).isEqualTo(404);
+        assertThat(get("api/queue?name=none").body()).contains("none").doesNotContain("QUEUE_NOT_FOUND");
     }
 
     @Test
@@ -246,7 +257,7 @@ final class LocalConsoleTest {
         assertThat(send("\"topic\":\"shop\",\"routingKey\":\"order.paid\"").body())
                 .isEqualTo(idOfMail(1));
         assertThat(send("\"topic\":\"shop\",\"routingKey\":\"user.new\"").body())
-                .isEqualTo("{\"id\":null}");
+                .isEqualTo("{\"id\":null,\"copies\":0,\"queues\":[]}");
         assertThat(send("\"queue\":\"none\"").statusCode()).isEqualTo(404);
         assertThat(send("\"queue\":\"mails\",\"topic\":\"shop\"").statusCode()).isEqualTo(400);
         assertThat(send("\"queue\":\"\"").statusCode()).isEqualTo(400);
@@ -255,8 +266,33 @@ final class LocalConsoleTest {
         assertThat(get("api/queues").body()).contains("\"counters\":{\"sent\":2,");
     }
 
+    @Test
+    void a_test_message_is_reported_with_exactly_the_queues_that_the_member_has_chosen() throws Exception {
+        logIn();
+        List<String> patterns = List.of("#", "#.#", "#.b", "*", "*.*", "a", "a.#", "a.#.c", "a.*", "a..c", "b.#");
+        for (int i = 0; i < patterns.size(); i++) {
+            String queue = "q" + (char) ('a' + i);
+            db.queues().define(QueueSpec.of(queue));
+            db.queues().bind("shop", queue, patterns.get(i));
+        }
+        db.queues().bind("shop", "qa", "a.*");
+        db.queues().bind("other", "qf", "#");
+
+        for (String key : List.of("", "a", "b", "a.b", "a.c", "a..c", "a.b.b.c", ".")) {
+            String response =
+                    send("\"topic\":\"shop\",\"routingKey\":\"" + key + "\"").body();
+
+            String receivers = db.queues().list().stream()
+                    .filter(queue -> db.queues().purge(queue.name()) > 0)
+                    .map(queue -> "\"" + queue.name() + "\"")
+                    .collect(joining(","));
+            assertThat(response).as(key).endsWith("\"queues\":[" + receivers + "]}");
+        }
+    }
+
     private String idOfMail(int position) {
-        return "{\"id\":\"" + db.queues().peek("mails", 0, 10).get(position).id() + "\"}";
+        return "{\"id\":\"" + db.queues().peek("mails", 0, 10).get(position).id()
+                + "\",\"copies\":1,\"queues\":[\"mails\"]}";
     }
 
     private HttpResponse<String> send(String fields) throws IOException, InterruptedException {

@@ -16,6 +16,7 @@ import io.ratiskv.client.UnavailableException;
 import io.ratiskv.transactions.saga.SagaException;
 import io.ratiskv.transactions.saga.UnknownSagaException;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * The error response for a failed request.
@@ -24,6 +25,9 @@ import java.util.Locale;
  * @param json the response body
  */
 public record Failure(int status, String json) {
+    /** Such as {@code QUEUE_NOT_FOUND:}, with which the client begins the messages of members. */
+    private static final Pattern ERROR_CODE = Pattern.compile("^(\\S+ rejected the connection with )?[A-Z][A-Z_]+: ");
+
     public static Failure of(Throwable cause) {
         if (cause instanceof Refused refused) {
             Json answer = new Json().put("error", error(refused.code(), cause, "not-applied"));
@@ -87,7 +91,11 @@ public record Failure(int status, String json) {
         String message = cause.getMessage();
         return new Json()
                 .text("code", code)
-                .text("message", message == null ? cause.getClass().getSimpleName() : message)
+                .text(
+                        "message",
+                        message == null
+                                ? cause.getClass().getSimpleName()
+                                : ERROR_CODE.matcher(message).replaceFirst(""))
                 .text("outcome", outcome)
                 .done();
     }

@@ -2,18 +2,20 @@ package io.ratiskv.cli.console.api;
 
 import io.ratiskv.cli.text.JsonValue;
 import io.ratiskv.client.Bytes;
-import io.ratiskv.client.CasResult;
 import io.ratiskv.client.Compare;
 import io.ratiskv.client.Delete;
 import io.ratiskv.client.Event;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.Op;
+import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.TooLargeException;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
@@ -151,33 +153,37 @@ final class KeyPages {
 
     private static JsonValue put(KvClient db, Form form) {
         Bytes key = form.bytes("key");
-        Bytes value = form.bytes("value");
+        Put put = Put.of(key, form.bytes("value"));
         long shown = form.number("revision");
-        CasResult result =
-                shown == 0 ? db.compareAndSet(key, 0, value) : db.compareAndSetKeepingLease(key, shown, value);
-        if (!result.succeeded()) {
-            throw changed(result.current());
+        if (form.fields().containsKey("ttlSeconds")) {
+            put = put.withTtl(Duration.ofSeconds(form.number("ttlSeconds")));
+        } else if (shown != 0) {
+            put = put.keepingLease();
         }
-        return new Json().number("revision", result.revision()).done();
+        return ifUnchanged(db, key, shown, put);
     }
 
     private static JsonValue delete(KvClient db, Form form) {
         Bytes key = form.bytes("key");
-        TxnResult result =
-                db.txn(Txn.when(Compare.modRevision(KeyRange.key(key)).equalTo(form.number("revision")))
-                        .then(Delete.key(key))
-                        .otherwise(Range.key(key)));
-        if (!result.succeeded()) {
-            throw changed(result.get(0));
-        }
-        return new Json().number("revision", result.revision()).done();
+        return ifUnchanged(db, key, form.number("revision"), Delete.key(key));
     }
 
-    private static Refused changed(Optional<KeyValue> current) {
-        return new Refused(
+    /** @param shown the key's revision, or 0 if it must not exist */
+    private static JsonValue ifUnchanged(KvClient db, Bytes key, long shown, Op change) {
+        TxnResult result =
+                db.txn(Txn.when(Compare.modRevision(KeyRange.key(key)).equalTo(shown))
+                        .then(change)
+                        .otherwise(Range.key(key)));
+        if (result.succeeded()) {
+            return new Json().number("revision", result.revision()).done();
+        }
+        Optional<KeyValue> current = result.get(0);
+        throw new Refused(
                 409,
                 "changed",
-                current.map(now -> "the key was changed at revision " + now.modRevision())
+                current.map(now -> shown == 0
+                                ? "this key already exists"
+                                : "the key was changed at revision " + now.modRevision())
                         .orElse("the key no longer exists"),
                 Map.of("current", whole(current)));
     }

@@ -2,6 +2,7 @@ package io.ratiskv.cli.console.api;
 
 import io.ratiskv.cli.text.JsonValue;
 import io.ratiskv.client.Binding;
+import io.ratiskv.client.KvException;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.QueueDetails;
 import io.ratiskv.client.QueueInfo;
@@ -44,22 +45,35 @@ final class QueuePages {
             db.queues().resume(form.text("queue"));
             return changed(1);
         });
-        api.change("queue/redrive", (db, form) -> {
-            String queue = form.text("queue");
-            Optional<Long> id = messageId(form);
-            return changed(
-                    id.isEmpty() ? db.queues().redrive(queue) : db.queues().redrive(queue, id.get()) ? 1 : 0);
-        });
+        api.change("queue/redrive", (db, form) -> redrive(db.queues(), form.text("queue"), messageId(form)));
         api.change("queue/purge", (db, form) -> {
             long id = messageId(form).orElseThrow(() -> Refused.invalid("id: is missing"));
             return changed(db.queues().purge(form.text("queue"), id) ? 1 : 0);
         });
         // A route of its own, so that a request that lacks its id cannot empty a queue.
         api.change("queue/purge-all", (db, form) -> changed(db.queues().purge(form.text("queue"))));
-        api.change(
-                "queue/send",
-                (db, form) ->
-                        new Json().id("id", db.queues().send(toSend(form))).done());
+        api.change("queue/send", TestMessage::send);
+    }
+
+    private static JsonValue redrive(Queues queues, String queue, Optional<Long> id) {
+        long moved = id.isEmpty() ? queues.redrive(queue) : queues.redrive(queue, id.get()) ? 1 : 0;
+        List<String> missing = id.isPresent() && moved > 0 ? List.of() : missingSources(queues, queue, id);
+        return new Json().number("changed", moved).texts("missing", missing).done();
+    }
+
+    /** Returns the deleted source queues of one dead letter, or of the first ones. A redrive skips their messages. */
+    private static List<String> missingSources(Queues queues, String queue, Optional<Long> id) {
+        try {
+            return queues.peek(queue, id.orElse(1L) - 1, id.isPresent() ? 1 : PAGE).stream()
+                    .filter(message -> id.isEmpty() || message.id() == id.get())
+                    .map(message -> message.sent().queue())
+                    .distinct()
+                    .filter(source -> !source.isEmpty() && queues.find(source).isEmpty())
+                    .toList();
+        } catch (KvException unknown) {
+            // The redrive has succeeded, and must be reported as such.
+            return List.of();
+        }
     }
 
     private static JsonValue topics(Queues queues) {
@@ -84,18 +98,6 @@ final class QueuePages {
             throw Refused.invalid("id: must be 1 or more");
         }
         return id;
-    }
-
-    private static Message toSend(Form form) {
-        Optional<String> topic = form.optional("topic");
-        if (topic.isPresent() == form.optional("queue").isPresent()) {
-            throw Refused.invalid("exactly one of queue and topic is required");
-        }
-        return topic.map(Message::toTopic)
-                .orElseGet(() -> Message.to(form.text("queue")))
-                .routingKey(form.optional("routingKey").orElse(""))
-                .group(form.optional("group").orElse(""))
-                .body(form.bytes("body"));
     }
 
     private static JsonValue binding(Binding binding) {
@@ -177,10 +179,14 @@ final class QueuePages {
     private static JsonValue messages(Queues queues, Query query) {
         int limit = (int) query.number("limit", PAGE, 1, PAGE_MAX);
         long after = query.number("after", 0, 0, Long.MAX_VALUE);
-        List<QueuedMessage> page = queues.peek(query.required("name"), after, limit);
-        Json answer = new Json().list("messages", page, message -> message(message, BODY_BYTES_MAX));
-        // Large messages make a page shorter, so only an empty page is known to be the last.
-        return answer.id("next", page.isEmpty() ? 0 : page.get(page.size() - 1).id())
+        String queue = query.required("name");
+        List<QueuedMessage> page = queues.peek(queue, after, limit);
+        // Large messages make a page shorter, so its length does not tell whether it is the last.
+        boolean isLast =
+                page.isEmpty() || queues.peek(queue, page.getLast().id(), 1).isEmpty();
+        return new Json()
+                .list("messages", page, message -> message(message, BODY_BYTES_MAX))
+                .id("next", isLast ? 0 : page.getLast().id())
                 .done();
     }
 

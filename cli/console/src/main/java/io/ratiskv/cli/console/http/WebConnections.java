@@ -26,8 +26,8 @@ public final class WebConnections implements AutoCloseable {
     static final int LINE_BYTES_MAX = MemberConsole.LINE_BYTES_MAX;
 
     static final int HEAD_BYTES_MAX = 16 << 10;
-    /** A value of the greatest size, in base64. */
-    static final int BODY_BYTES_MAX = 2 << 20;
+    /** Has room for the largest request that a member can be set to accept, 3 MiB, in base64. */
+    static final int BODY_BYTES_MAX = 5 << 20;
 
     static final int BODIES_BYTES_MAX = 16 << 20;
 

@@ -16,7 +16,11 @@ export class Failure extends Error {
     }
 }
 
-export const ask = (path, signal) => send(path, {signal});
+/** @param {boolean} isFresh whether to bypass the response that the member shares between pages */
+export const ask = (path, signal, isFresh = false) => send(path, {signal, headers: isFresh ? {'Cache-Control': 'no-cache'} : {}});
+
+/** Encodes a value for a write request. As JSON text, a control character would take six bytes. */
+export const encoded = bytes => ({base64: toBase64(bytes)});
 
 export const change = (path, body) =>
     send(path, {method: 'POST', headers: {'Content-Type': 'application/json'}, body: JSON.stringify(body)});
@@ -62,9 +66,10 @@ function parsed(text) {
 function foreign({status, headers}, text, isChange) {
     const isSentence = headers.get('Content-Type')?.startsWith('text/plain') && text.trim() !== '';
     const isRefused = status >= 400 && status < 500;
+    const cause = status === 413 ? 'The value is too large for the console, or for a proxy in front of it' : `Unexpected response: HTTP status ${status}`;
     return {
         code: isRefused ? 'fault' : 'unreachable',
-        message: isSentence ? text.trim() : `Unexpected response: HTTP status ${status}`,
+        message: isSentence ? text.trim() : cause,
         outcome: isChange ? (isRefused ? 'not-applied' : 'unknown') : null,
     };
 }
@@ -79,13 +84,15 @@ export function bytesParameter(name, bytes) {
         : `${name}64=${(bytes.base64 ?? toBase64(toBytes(bytes))).replaceAll('+', '-').replaceAll('/', '_').replace(/=+$/, '')}`;
 }
 
-/** Decodes such a parameter of a link. Returns null if it is absent. */
+/** Decodes such a parameter of a link. Returns null if it is absent, and throws a Failure if it is malformed. */
 export function parameterBytes(parameters, name) {
     if (parameters.has(`${name}64`)) {
         const digits = parameters.get(`${name}64`).replaceAll('-', '+').replaceAll('_', '/');
-        const base64 = digits.padEnd(Math.ceil(digits.length / 4) * 4, '=');
-        // The member reports digits that are not base64.
-        return /^[A-Za-z0-9+/]*={0,2}$/.test(base64) ? toAnswer(fromBase64(base64)) : {base64};
+        try {
+            return toAnswer(fromBase64(digits));
+        } catch {
+            throw new Failure({code: 'invalid', message: `The address is incomplete or damaged: ${name}64 is not valid base64url.`});
+        }
     }
     return parameters.has(name) ? {text: parameters.get(name)} : null;
 }

@@ -1,6 +1,6 @@
 // Entry point: opens the session, then renders the page that the URL selects.
-import {html, render, useEffect} from './vendor/preact.js';
-import {loginNeeded} from './api.js';
+import {html, render, useEffect, useErrorBoundary} from './vendor/preact.js';
+import {Failure, loginNeeded} from './api.js';
 import {useCluster} from './cluster-state.js';
 import {Access} from './pages/access.js';
 import {Cluster} from './pages/cluster.js';
@@ -18,6 +18,7 @@ import {Transaction} from './pages/transaction.js';
 import {Transactions} from './pages/transactions.js';
 import {Confirmation, useAction} from './parts/actions.js';
 import {Problem, Said} from './parts/notices.js';
+import {Page} from './parts/page.js';
 import {hasToken, route} from './route.js';
 import {openSession, session} from './session.js';
 import {Header} from './shell.js';
@@ -40,13 +41,21 @@ const PAGES = {
 };
 
 function Console() {
-    const {page, parameters} = route.use();
+    const {hash, page, parameters} = route.use();
     const {show, entry} = PAGES[page] ?? PAGES.cluster;
     const cluster = useCluster(show === Cluster);
     // The key resets a page's state when its URL changes.
     return html`<${Header} entry=${entry} cluster=${cluster} />
-        <main id="main" tabindex="-1"><${show} key=${location.hash} parameters=${parameters} cluster=${cluster} /></main>
+        <main id="main" tabindex="-1"><${Guarded} key=${hash} ...${{show, parameters, cluster}} /></main>
         <${Said} /><${Confirmation} />`;
+}
+
+/** Keeps the navigation working if a page cannot be rendered. */
+function Guarded({show, parameters, cluster}) {
+    const [failure] = useErrorBoundary(cause => cause instanceof Failure || reportError(cause));
+    return failure
+        ? html`<${Page} title="Cannot show this page"><${Problem} of=${failure} /><//>`
+        : html`<${show} parameters=${parameters} cluster=${cluster} />`;
 }
 
 function App() {

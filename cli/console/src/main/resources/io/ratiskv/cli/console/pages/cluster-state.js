@@ -2,6 +2,7 @@
 import {useEffect, useState} from './vendor/preact.js';
 import {LIVE_MS, useAnswer} from './live.js';
 import {setClock} from './parts/clock.js';
+import {some} from './parts/format.js';
 
 /** Enough for five minutes. */
 const SAMPLES_MAX = 150;
@@ -52,16 +53,23 @@ export function summary({data, failure}) {
     const answering = data.members.filter(member => member.answers).length;
     const all = data.members.length;
     const answer = answering === all ? `all ${all} members are up` : `${answering} of ${all} members are up`;
-    const isMajority = answering > all / 2;
-    if (!isMajority) {
-        return {look: 'bad', text: `No majority: ${answer}. Writes are blocked.`};
+    if (answering <= all / 2) {
+        return {look: 'bad', text: answering === 0 ? 'No member responds.' : `No majority: only ${answering} of ${all} members respond.`};
     }
     if (!data.leader) {
         return {look: 'bad', text: `No leader: ${answer}. Writes are waiting for an election.`};
     }
-    const worst = data.findings[0]?.severity;
     return {
-        look: worst === 'critical' ? 'bad' : worst === 'warning' ? 'warn' : '',
+        look: answering === all ? '' : 'warn',
         text: all === 1 ? `${data.leader} is the only member.` : `${data.leader} is the leader; ${answer}.`,
     };
+}
+
+/** Returns the number of the most severe findings as {look, text}, or null if no finding requires action. */
+export function attention({data, failure}) {
+    const found = severity => (failure ? 0 : data?.findings.filter(finding => finding.severity === severity).length ?? 0);
+    if (found('critical') > 0) {
+        return {look: 'bad', text: some(found('critical'), 'critical finding')};
+    }
+    return found('warning') > 0 ? {look: 'warn', text: some(found('warning'), 'warning')} : null;
 }

@@ -1,7 +1,7 @@
 // The current user and their permissions in this console.
 import {ask, change, loginNeeded} from './api.js';
 import {store} from './parts/store.js';
-import {hasToken} from './route.js';
+import {hasToken, mayLeave, reload} from './route.js';
 
 /** The response of `api/session`, or null until it has arrived. */
 export const session = store(null);
@@ -43,9 +43,11 @@ export async function logIn(credentials) {
 }
 
 export async function logOut() {
-    await change('api/logout', {});
-    // Reloading removes the user's data from the page.
-    location.reload();
+    if (await mayLeave()) {
+        await change('api/logout', {});
+        // Reloading removes the user's data from the page.
+        reload();
+    }
 }
 
 function take(found) {

@@ -1,6 +1,6 @@
 // The header of every page: navigation, cluster state and current user.
 import {html} from './vendor/preact.js';
-import {summary} from './cluster-state.js';
+import {attention, summary} from './cluster-state.js';
 import {useAction} from './parts/actions.js';
 import {ClockSwitch} from './parts/clock.js';
 import {Visible} from './parts/text.js';
@@ -21,6 +21,7 @@ export function Header({entry, cluster}) {
     const {cluster: known, user, changes} = session.use();
     const name = known || cluster.data?.cluster || 'ratis-kv';
     const {look, text} = summary(cluster);
+    const found = attention(cluster);
     const skip = event => {
         event.preventDefault();
         document.getElementById('main').focus();
@@ -29,7 +30,10 @@ export function Header({entry, cluster}) {
         <header>
             <div class="bar">
                 <a class="brand" href=${link('cluster')}><img src="icon.svg" alt="" width="24" height="24" /><${Visible} text=${name} /></a>
-                <p class=${`pulse ${look}`}>${text}</p>
+                <div class="state">
+                    <p class=${`pulse ${look}`}>${text}</p>
+                    ${found && html`<a class=${`pulse ${found.look}`} href=${link('cluster')}>${found.text}</a>`}
+                </div>
                 <div class="who">
                     ${!changes && html`<span class="tag">read-only</span>`}
                     <${ClockSwitch} />
@@ -44,5 +48,5 @@ export function Header({entry, cluster}) {
 function User({name}) {
     const {run, isBusy} = useAction();
     return html`<span><${Visible} text=${name} /></span>
-        <button type="button" class="quiet" disabled=${isBusy} onClick=${() => run(logOut)}>Log out</button>`;
+        <button type="button" class="quiet" aria-disabled=${isBusy} onClick=${() => run(logOut)}>Log out</button>`;
 }

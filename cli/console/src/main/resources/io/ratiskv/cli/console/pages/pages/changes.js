@@ -21,7 +21,7 @@ const COLUMNS = [
 
 /**
  * @param {string} question the query that selects the keys
- * @param {function} onChange called when something has changed, at most once a second
+ * @param {function} onChange called with the revision of the latest change, and with the one at which the watch starts
  */
 export function Changes({question, onChange}) {
     const [state, setState] = useState('Connecting …');
@@ -39,27 +39,19 @@ export function Changes({question, onChange}) {
         const take = event => {
             const data = JSON.parse(event.data);
             last.current = data.revision;
+            onChange(data.revision);
             return data;
         };
         let again = 0;
-        let timer = 0;
-        const notify = () => {
-            timer ||= setTimeout(() => {
-                timer = 0;
-                onChange();
-            }, 1000);
-        };
         source.addEventListener('ready', event => setState(`Watching from revision ${count(take(event).revision)}.`));
         source.addEventListener('changes', event => {
             const seen = new Date(now()).toISOString();
             const fresh = take(event).events.map((one, i) => ({...one, ...one.entry, seen, id: `${event.lastEventId} ${i}`}));
             setEvents(old => [...fresh.reverse(), ...old].slice(0, SHOWN_MAX));
-            notify();
         });
         source.addEventListener('reset', event => {
             take(event);
             setState('Too many changes: some are not listed.');
-            notify();
         });
         source.addEventListener('end', event => {
             source.close();

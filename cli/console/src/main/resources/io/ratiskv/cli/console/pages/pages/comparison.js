@@ -23,9 +23,15 @@ export function Comparison({before, after}) {
     return html`<div class="diff" tabindex="0" role="region" aria-label="Differences">${lines.slice(0, LINES_MAX).map(({kind, value}) =>
         kind === 'folded'
             ? html`<p class="hint">${some(value, 'unchanged line')}</p>`
-            : html`<${{same: 'p', removed: 'del', added: 'ins'}[kind]}><span>${{same: ' ', removed: '−', added: '+'}[kind]}</span><${Visible}
+            : html`<${{same: 'p', removed: 'del', added: 'ins'}[kind]}><span>${{same: ' ', removed: '−', added: '+'}[kind]}</span><${Line}
                 text=${value} /><//>`)}
         ${lines.length > LINES_MAX && html`<p class="hint">and ${some(lines.length - LINES_MAX, 'more line')}</p>`}</div>`;
+}
+
+/** White space at the end of a line is marked. */
+function Line({text}) {
+    const start = text.trimEnd();
+    return html`<span><${Visible} text=${start} prose />${start !== text && html`<${Visible} text=${text.slice(start.length)} />`}</span>`;
 }
 
 function compare(before, after) {
@@ -35,8 +41,8 @@ function compare(before, after) {
         return diff(...both.map(hexLines));
     }
     const jsons = texts.map(asJson);
-    // Both are indented the same way, so that differences in formatting are ignored.
-    return diff(...(jsons.includes(null) ? texts : jsons).map(text => (text === '' ? [] : text.split('\n'))));
+    // Both are indented the same way, unless they differ only in their formatting.
+    return diff(...(jsons.includes(null) || jsons[0] === jsons[1] ? texts : jsons).map(text => (text === '' ? [] : text.split('\n'))));
 }
 
 function folded(steps) {

@@ -11,11 +11,11 @@ export function Findings({of}) {
     }
     return html`<ul class="plain findings">${of.map(({severity, member, what, advice}) =>
         html`<li key=${`${member} ${what}`} class=${`notice ${LOOKS[severity]}`}>
-            <p><strong>${WORDS[severity]}</strong> ${member && html`<${Visible} text=${member} />: `}<${Visible} text=${what} /></p>
+            <p><strong>${WORDS[severity]}</strong> ${member && html`<${Visible} text=${member} />: `}<${Visible} text=${what} prose /></p>
             <p>Action: <${Advice} text=${advice} /></p>
         </li>`)}</ul>`;
 }
 
 /** Formats the single-quoted kvctl commands in a text as code. */
 export const Advice = ({text}) =>
-    text.split(/'(kvctl [^']*)'/).map((part, i) => (i % 2 === 1 ? html`<code>${part}</code>` : html`<${Visible} text=${part} />`));
+    text.split(/'(kvctl [^']*)'/).map((part, i) => (i % 2 === 1 ? html`<code>${part}</code>` : html`<${Visible} text=${part} prose />`));

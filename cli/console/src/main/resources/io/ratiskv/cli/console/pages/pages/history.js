@@ -12,19 +12,20 @@ import {Comparison} from './comparison.js';
 
 /**
  * @param {number} revision of the current value; the list is reloaded when it changes
- * @param {function|null} onEdit called when the user wants to restore these bytes
+ * @param {function|null} onEdit called when the user wants to restore this entry
  */
 export function History({of: key, revision, onEdit}) {
     const [page, setPage] = useState(null);
     const answer = useAnswer(`api/key/history?${bytesParameter('key', key)}&limit=20${page ? `&page=${encodeURIComponent(page)}` : ''}`);
     const [chosen, setChosen] = useState({});
     useChange(revision, answer.again);
-    const {versions = [], next = null, compacted = 0} = answer.data ?? {};
+    const {versions = [], next = null, compacted = 0, complete = true} = answer.data ?? {};
     // The most recent change is selected by default.
-    const from = chosen.from ?? versions[1]?.revision;
-    const to = chosen.to ?? versions[0]?.revision;
-    const pick = side => ({revision: each}) => html`<input type="radio" name=${side}
-        aria-label=${`${side === 'from' ? 'From' : 'To'} revision ${each}`} checked=${each === (side === 'from' ? from : to)} onChange=${() => setChosen({from, to, [side]: each})} />`;
+    const from = chosen.from ?? versions[1];
+    const to = chosen.to ?? versions[0];
+    const pick = side => version => html`<input type="radio" name=${side}
+        aria-label=${`${side === 'from' ? 'From' : 'To'} revision ${version.revision}`}
+        checked=${version.revision === {from, to}[side]?.revision} onChange=${() => setChosen({from, to, [side]: version})} />`;
     const columns = [
         {head: 'Revision', number: true, cell: version => count(version.revision)},
         {head: 'From', cell: pick('from')},
@@ -32,16 +33,16 @@ export function History({of: key, revision, onEdit}) {
         {head: 'Value', wide: 1, cell: ({type, value}) =>
             type === 'delete' ? html`<strong>deleted</strong>` : html`<span class="one-line"><${Bytes} of=${value} /></span>`},
     ];
-    return html`<${Section} title="History"><${Answer} answer=${answer}>
+    return html`<${Section} title="History" actions=${page && html`<button type="button" onClick=${() => setPage(null)}>Newest</button>`}><${Answer} answer=${answer}>
         ${versions.length === 0
-            ? html`<${Empty}>${page ? 'No older versions are retained.' : 'No history is retained for this key.'}<//>`
+            ? complete && html`<${Empty}>No history is retained for this key.<//>`
             : html`<${Table} caption="Versions, newest first" columns=${columns} rows=${versions} keyOf=${version => version.revision} />`}
+        ${!complete && html`<p class="notice warn">Earlier versions may exist, but the search for them took too long.</p>`}
         <div class="actions">
-            ${page && html`<button type="button" onClick=${() => setPage(null)}>Newest</button>`}
             ${next && html`<button type="button" onClick=${() => setPage(next)}>Older</button>`}
             ${compacted > 0 && html`<span class="hint">Changes up to revision ${count(compacted)} have been compacted.</span>`}
         </div>
-        ${from && to && from !== to && html`<${Between} ...${{key: `${from} ${to}`, target: key, from, to, onEdit}} />`}
+        ${from && to && from.revision !== to.revision && html`<${Between} ...${{key: `${from.revision} ${to.revision}`, target: key, from, to, onEdit}} />`}
     <//><//>`;
 }
 
@@ -50,15 +51,16 @@ const useBytes = ({data}) => useMemo(() => data?.entry && toBytes(data.entry.val
 
 function Between({target, from, to, onEdit}) {
     const question = `api/key?${bytesParameter('key', target)}&at=`;
-    const before = useAnswer(question + from);
-    const after = useAnswer(question + to);
+    // A version's own revision may have been compacted.
+    const before = useAnswer(question + from.at);
+    const after = useAnswer(question + to.at);
     const old = useBytes(before);
     const late = useBytes(after);
-    return html`<div class="stack"><h3>From revision ${count(from)} to ${count(to)}</h3>
+    return html`<div class="stack"><h3>From revision ${count(from.revision)} to ${count(to.revision)}</h3>
         <${Answer} answer=${before}><${Answer} answer=${after}>${before.data && after.data && html`
             <${Comparison} before=${old} after=${late} />
-            ${onEdit && old && html`<div class="actions"><button type="button" onClick=${() => onEdit(old)}>
-                Edit the value of revision ${count(from)}</button><span class="hint">Save it to restore that value.</span></div>`}
+            ${onEdit && old && html`<div class="actions"><button type="button" onClick=${() => onEdit(before.data.entry)}>
+                Edit the value of revision ${count(from.revision)}</button><span class="hint">Save it to restore that value.</span></div>`}
         `}<//><//>
     </div>`;
 }

@@ -9,7 +9,7 @@ import {Answer, Empty, Problem, say} from '../parts/notices.js';
 import {Facts, Page, Section} from '../parts/page.js';
 import {KeyName, keyText, LongText, shortened} from '../parts/text.js';
 import {mayChange} from '../session.js';
-import {Editor} from './editor.js';
+import {Editor, expires} from './editor.js';
 import {History} from './history.js';
 import {NewKey} from './new-key.js';
 import {Trail} from './trail.js';
@@ -26,24 +26,31 @@ export function Key({parameters}) {
 function Known({of: key}) {
     const [everyMs, setEveryMs] = useState(LIVE_MS);
     const answer = useAnswer(`api/key?${bytesParameter('key', key)}`, everyMs);
-    // The value that is being edited: {bytes, revision that it is based on}.
+    // See Editor.
     const [draft, setDraft] = useState(null);
+    // Each of the user's own changes resets the history, which then shows that change.
+    const [changes, setChanges] = useState(0);
     const entry = answer.data?.entry;
     const bytes = useMemo(() => (entry ? toBytes(entry.value) : null), [entry]);
     const length = bytes?.length ?? 0;
     useEffect(() => setEveryMs(length > LARGE_BYTES ? 10 * LIVE_MS : LIVE_MS), [length]);
     const wholeKey = keyText(key);
-    const edit = from => setDraft({bytes: from, revision: entry?.revision ?? 0});
-    const saved = revision => {
-        setDraft(null);
-        say(`Written at revision ${count(revision)}.`);
+    const edit = source => setDraft({source, revision: entry?.revision ?? 0});
+    const rebase = revision => setDraft({source: expires(entry) ? entry : draft.source, revision});
+    const changed = () => {
+        setChanges(changes + 1);
         answer.again();
+    };
+    const saved = sentence => {
+        setDraft(null);
+        say(sentence);
+        changed();
     };
     return html`<${Page} title=${html`<${KeyName} of=${key} />`} name=${shortened(key.text ?? 'Key')}
         above=${html`<${Trail} of=${key} />`}
         actions=${mayChange() && entry && !draft && html`
-            <button type="button" class="main" onClick=${() => edit(bytes)}>Edit</button>
-            <${Delete} of=${key} revision=${entry.revision} onDone=${answer.again} />`}>
+            <button type="button" class="main" onClick=${() => edit(entry)}>Edit</button>
+            <${Delete} of=${key} revision=${entry.revision} onDone=${changed} />`}>
         <${Answer} answer=${answer}>${answer.data && html`
             ${entry
                 ? html`<${Facts} of=${[
@@ -56,11 +63,11 @@ function Known({of: key}) {
                 ]} />`
                 : !draft && html`<${Empty}>This key does not exist${' '}at revision ${count(answer.data.revision)}. Any earlier versions are listed below.<//>`}
             ${draft
-                ? html`<${Editor} target=${key} draft=${draft} present=${entry ?? null} onRebase=${edit}
+                ? html`<${Editor} target=${key} draft=${draft} present=${entry ?? null} onRebase=${rebase}
                     onStale=${answer.again} onSaved=${saved} onCancel=${() => setDraft(null)} />`
                 : entry && html`<${Value} of=${bytes} />`}
             ${shortened(wholeKey) !== wholeKey && html`<${Section} title="Full key"><${LongText} text=${wholeKey} /><//>`}
-            <${History} of=${key} revision=${entry?.revision ?? 0} onEdit=${mayChange() && !draft ? edit : null} />
+            <${History} key=${changes} of=${key} revision=${entry?.revision ?? 0} onEdit=${mayChange() && !draft ? edit : null} />
         `}<//>
     <//>`;
 }
@@ -82,5 +89,5 @@ function Delete({of: key, revision, onDone}) {
             onDone();
         }
     };
-    return html`<button type="button" class="danger" disabled=${isBusy} onClick=${remove}>Delete</button><${Problem} of=${problem} />`;
+    return html`<button type="button" class="danger" aria-disabled=${isBusy} onClick=${remove}>Delete</button><${Problem} of=${problem} />`;
 }

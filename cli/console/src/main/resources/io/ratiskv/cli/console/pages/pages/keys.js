@@ -4,12 +4,12 @@ import {bytesParameter, parameterBytes} from '../api.js';
 import {useAnswer} from '../live.js';
 import {toBytes} from '../parts/bytes.js';
 import {Choice} from '../parts/choice.js';
-import {count, size} from '../parts/format.js';
+import {count, size, some} from '../parts/format.js';
 import {Answer, Empty} from '../parts/notices.js';
 import {Page} from '../parts/page.js';
 import {Table} from '../parts/table.js';
 import {Bytes, KeyName, shortened} from '../parts/text.js';
-import {go, link} from '../route.js';
+import {go, link, useRemembered} from '../route.js';
 import {mayChange} from '../session.js';
 import {Changes} from './changes.js';
 import {Trail} from './trail.js';
@@ -23,37 +23,51 @@ export function Keys({parameters}) {
     // A flat list includes the keys inside folders.
     const flat = parameters.get('flat');
     const question = `${bytesParameter('prefix', prefix)}${flat ? '' : '&folders=true'}&limit=${PAGE_KEYS}`;
-    const answer = useAnswer(`api/keys?${question}${page ? `&page=${encodeURIComponent(page)}` : ''}`);
+    const [isWatching, setWatching] = useRemembered('watch', false);
+    // The latest revision that the watch has reported. Further pages stay at the revision of the first.
+    const [revision, setRevision] = useState(0);
+    const answer = useAnswer(`api/keys?${question}${page ? `&page=${encodeURIComponent(page)}` : ''}`, 0, page ? 0 : revision);
+    const [isCounting, setCounting] = useState(false);
+    const counted = useAnswer(isCounting ? `api/keys?${bytesParameter('prefix', prefix)}&limit=1&count=true` : null, 0, revision);
+    const show = typed => {
+        if (page || typed !== prefix.text) {
+            go('keys', {prefix: typed, flat});
+        } else {
+            answer.again();
+            counted.again();
+        }
+    };
     const hasFolders = answer.data?.entries.some(({folder}) => folder) === true;
-    const [isWatching, setWatching] = useState(false);
     // A range read needs a grant for every key in the range, so listing all keys fails for most users.
     const needsPrefix = prefix.text === '' && answer.failure?.code === 'denied';
     return html`<${Page} title="Keys" name=${`Keys ${shortened(prefix.text ?? '')}`}
         actions=${mayChange() && html`<a class="button" href=${link('key', {new: 'yes', key: prefix})}>New key</a>`}>
-        <${Prefix} of=${prefix} />
+        <${Prefix} of=${prefix} onShow=${show} />
         <div class="bar">
             <${Trail} of=${prefix} />
             <div class="actions">
                 ${(flat || hasFolders) && html`<${Choice} label="View" name="flat"
                     options=${{folders: 'Folders', flat: 'Flat list'}} value=${flat ? 'flat' : 'folders'}
                     onChange=${view => go('keys', {prefix, flat: view === 'flat' ? 'yes' : null})} />`}
-                <${Count} question=${bytesParameter('prefix', prefix)} />
+                <span role="status">${isCounting && countText(counted)}</span>
+                <button type="button" onClick=${isCounting ? counted.again : () => setCounting(true)}>Count</button>
                 <button type="button" aria-pressed=${isWatching} onClick=${() => setWatching(!isWatching)}>Watch live</button>
             </div>
         </div>
-        ${isWatching && html`<${Changes} question=${bytesParameter('prefix', prefix)} onChange=${page ? () => {} : answer.again} />`}
+        ${isWatching && html`<${Changes} question=${bytesParameter('prefix', prefix)} onChange=${setRevision} />`}
         ${needsPrefix
           ? html`<${Empty}>Enter a key prefix above. Your roles do not allow reading all keys, so use a prefix for which you have a
             <code>read</code> grant.<//>`
           : html`<${Answer} answer=${answer}>${answer.data && html`<${List} of=${answer.data} ...${{prefix, page, flat}} />`}<//>`}
+        ${page && answer.failure && !answer.data && html`<p><a class="button" href=${link('keys', {prefix, flat})}>First page</a></p>`}
     <//>`;
 }
 
-function Prefix({of}) {
+function Prefix({of, onShow}) {
     const [typed, setTyped] = useState(of.text ?? '');
     const submit = event => {
         event.preventDefault();
-        go('keys', {prefix: typed});
+        onShow(typed);
     };
     return html`<form class="line" role="search" onSubmit=${submit}>
         <div class="field"><label for="prefix">Key prefix</label>
@@ -63,13 +77,11 @@ function Prefix({of}) {
     </form>`;
 }
 
-function Count({question}) {
-    const [isAsked, setAsked] = useState(false);
-    const {data, failure} = useAnswer(isAsked ? `api/keys?${question}&limit=1&count=true` : null);
-    if (!isAsked || failure) {
-        return html`<button type="button" onClick=${() => setAsked(true)}>${failure ? 'Count failed' : 'Count'}</button>`;
+function countText({data, failure}) {
+    if (failure) {
+        return `The count failed: ${failure.message}`;
     }
-    return html`<span role="status">${data ? `${count(data.count)} keys` : 'Counting …'}</span>`;
+    return data ? `${some(data.count, 'key')} at revision ${count(data.revision)}` : 'Counting …';
 }
 
 const COLUMNS = [

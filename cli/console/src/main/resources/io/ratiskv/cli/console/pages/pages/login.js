@@ -34,7 +34,7 @@ function Certificate({user}) {
     useEffect(() => button.current.focus(), []);
     return html`<p>Your browser presented the certificate of <strong><${Visible} text=${user} /></strong>.</p>
         <${Problem} of=${problem} />
-        <div class="actions"><button ref=${button} type="button" class="main" disabled=${isBusy}
+        <div class="actions"><button ref=${button} type="button" class="main" aria-disabled=${isBusy}
             onClick=${() => run(() => logIn({certificate: user}))}>Log in with this certificate</button></div>`;
 }
 
@@ -55,6 +55,6 @@ function Password() {
                 value=${password} onInput=${event => setPassword(event.target.value)} /></div>
         <${Problem} of=${problem} />
         <p class="hint">Use the same user name and password as for <code>kvctl --user</code>.</p>
-        <div class="actions"><button class="main" disabled=${isBusy}>Log in</button></div>
+        <div class="actions"><button class="main" aria-disabled=${isBusy}>Log in</button></div>
     </form>`;
 }

@@ -13,7 +13,7 @@ const SPACE = {
 };
 
 const COLUMNS = [
-    {head: 'Member', cell: ({id, address, version}) => html`<strong><${Visible} text=${id} /></strong>
+    {head: 'Member', wide: 4, cell: ({id, address, version}) => html`<strong><${Visible} text=${id} /></strong>
         <span class="hint">${address}${version && ` · ${version}`}</span>`},
     {head: 'Role', wide: 2, cell: Role},
     {head: 'Lag', number: true, cell: ({answers, lag}) => (answers ? (lag === 0 ? '0' : some(lag, 'entry', 'entries')) : NONE)},

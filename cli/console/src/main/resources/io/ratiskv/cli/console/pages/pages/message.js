@@ -1,6 +1,6 @@
 // The page of one message.
 import {html, useMemo} from '../vendor/preact.js';
-import {change} from '../api.js';
+import {change, Failure} from '../api.js';
 import {useAnswer} from '../live.js';
 import {confirmed, useAction} from '../parts/actions.js';
 import {toBytes} from '../parts/bytes.js';
@@ -11,7 +11,7 @@ import {Table} from '../parts/table.js';
 import {Visible} from '../parts/text.js';
 import {go, link} from '../route.js';
 import {mayChange} from '../session.js';
-import {isDead} from './messages.js';
+import {isDead, withoutSource} from './messages.js';
 import {Value} from './value.js';
 
 const HEADERS = [
@@ -54,7 +54,10 @@ function Actions({queue, message}) {
     const {run, problem, isBusy} = useAction();
     const send = (action, done) =>
         run(async () => {
-            const {changed} = await change(`api/queue/${action}`, {queue, id: message.id});
+            const {changed, missing = []} = await change(`api/queue/${action}`, {queue, id: message.id});
+            if (missing.length > 0) {
+                throw new Failure({code: 'refused', message: withoutSource(missing), outcome: 'not-applied'});
+            }
             say(changed > 0 ? done : 'The message no longer exists, or a consumer holds it.');
             go('queue', {name: queue});
         });
@@ -69,8 +72,8 @@ function Actions({queue, message}) {
         }
     };
     return html`
-        ${isDead(message, queue) && html`<button type="button" class="main" disabled=${isBusy}
+        ${isDead(message, queue) && html`<button type="button" class="main" aria-disabled=${isBusy}
             onClick=${() => send('redrive', 'Message returned to its source queue.')}>Redrive</button>`}
-        <button type="button" class="danger" disabled=${isBusy || message.state === 'held'} onClick=${remove}>Delete</button>
+        <button type="button" class="danger" aria-disabled=${isBusy || message.state === 'held'} onClick=${remove}>Delete</button>
         <${Problem} of=${problem} />`;
 }

@@ -1,13 +1,14 @@
 // The messages of a queue, and the failure reasons of dead letters.
 import {html, useState} from '../vendor/preact.js';
-import {change} from '../api.js';
-import {useAnswer, useChange} from '../live.js';
+import {change, Failure} from '../api.js';
+import {LIVE_MS, useAnswer, useChange} from '../live.js';
 import {confirmed, useAction} from '../parts/actions.js';
 import {count, duration, some} from '../parts/format.js';
 import {Answer, Empty, Problem, say} from '../parts/notices.js';
 import {Section} from '../parts/page.js';
 import {Table} from '../parts/table.js';
 import {Bytes, Visible} from '../parts/text.js';
+import {plainly} from '../parts/visible.js';
 import {link} from '../route.js';
 import {mayChange} from '../session.js';
 
@@ -16,13 +17,15 @@ const PAGE_MESSAGES = 50;
 /** The `queue` field of a dead letter is its source queue. */
 export const isDead = (message, queue) => message.queue !== '' && message.queue !== queue;
 
-/**
- * @param {number} total number of messages on all pages
- * @param {number} done incremented when messages are removed, which reloads the list
- */
-export function Messages({queue, total, done, onDone}) {
+/** Says why dead letters were not redriven, given the names of their deleted source queues. */
+export const withoutSource = missing =>
+    `${missing.length === 1 ? 'The source queue' : 'The source queues'} ${plainly(missing.join(', '))} no longer ${
+        missing.length === 1 ? 'exists' : 'exist'}. Define a source queue again to redrive its dead letters.`;
+
+/** @param {number} done incremented when messages are removed, which reloads the list at once */
+export function Messages({queue, done, onDone}) {
     const [after, setAfter] = useState(null);
-    const answer = useAnswer(`api/queue/messages?name=${encodeURIComponent(queue)}&limit=${PAGE_MESSAGES}${after ? `&after=${after}` : ''}`);
+    const answer = useAnswer(`api/queue/messages?name=${encodeURIComponent(queue)}&limit=${PAGE_MESSAGES}${after ? `&after=${after}` : ''}`, LIVE_MS);
     useChange(done, answer.again);
     const {messages = [], next = null} = answer.data ?? {};
     const dead = messages.filter(message => isDead(message, queue));
@@ -35,9 +38,8 @@ export function Messages({queue, total, done, onDone}) {
         {head: dead.length > 0 ? 'Failure reason' : 'Last failure', wide: 3, cell: ({reason}) => (reason ? html`<${Visible} text=${reason} />` : '–')},
         {head: 'Body', wide: 3, cell: ({body}) => html`<span class="one-line"><${Bytes} of=${body} /></span>`},
     ].filter(Boolean);
-    return html`<${Section} title=${dead.length > 0 ? 'Dead letters' : 'Messages'} actions=${html`
-            ${dead.length > 0 && mayChange() && html`<${RedriveAll} ...${{queue, onDone}} />`}
-            <button type="button" onClick=${answer.again}>Refresh</button>`}>
+    return html`<${Section} title=${dead.length > 0 ? 'Dead letters' : 'Messages'}
+        actions=${dead.length > 0 && mayChange() && html`<${RedriveAll} ...${{queue, onDone}} />`}>
         <${Answer} answer=${answer}>
             ${messages.length === 0
                 ? html`<${Empty}>${after ? 'No more messages.' : 'The queue is empty.'}<//>`
@@ -45,7 +47,7 @@ export function Messages({queue, total, done, onDone}) {
                     <${Table} caption="Messages, oldest first" columns=${columns} rows=${messages} keyOf=${({id}) => id} />`}
             <div class="actions">
                 ${after && html`<button type="button" onClick=${() => setAfter(null)}>First page</button>`}
-                ${next && (after || messages.length < total) && html`<button type="button" onClick=${() => setAfter(next)}>Next page</button>`}
+                ${next && html`<button type="button" onClick=${() => setAfter(next)}>Next page</button>`}
                 <span class="hint">Viewing messages does not consume them.</span>
             </div>
         <//>
@@ -73,11 +75,15 @@ function RedriveAll({queue, onDone}) {
         });
         if (isSure) {
             run(async () => {
-                const {changed} = await change('api/queue/redrive', {queue});
-                say(`${some(changed, 'message')} redriven.`);
+                const {changed, missing} = await change('api/queue/redrive', {queue});
+                const done = `${some(changed, 'message')} redriven.`;
                 onDone();
+                if (missing.length > 0) {
+                    throw new Failure({code: 'refused', message: `${done} ${withoutSource(missing)}`});
+                }
+                say(done);
             });
         }
     };
-    return html`<button type="button" class="main" disabled=${isBusy} onClick=${redrive}>Redrive all</button><${Problem} of=${problem} />`;
+    return html`<button type="button" class="main" aria-disabled=${isBusy} onClick=${redrive}>Redrive all</button><${Problem} of=${problem} />`;
 }

@@ -61,7 +61,7 @@ export function Queue({parameters, cluster}) {
                 <${Shown} of=${consumers} total=${queue.consumers} /><//>`}
             ${groups.length > 0 && html`<${Section} title="Blocked groups"><${Groups} of=${groups} queue=${name} />
                 <${Shown} of=${groups} total=${queue.heldGroups} /><//>`}
-            <${Messages} queue=${name} total=${queue.ready + queue.delayed + queue.held} done=${done} onDone=${again} />
+            <${Messages} queue=${name} done=${done} onDone=${again} />
         `}<//>
     <//>`;
 }
@@ -106,8 +106,8 @@ function Actions({queue, onDone}) {
         }
     };
     return html`<a class="button" href=${link('send', {queue: queue.name})}>Send a test message</a>
-        <button type="button" disabled=${isBusy} onClick=${turn}>${queue.paused ? 'Resume' : 'Pause'}</button>
-        <button type="button" class="danger" disabled=${isBusy} onClick=${purge}>Purge</button>
+        <button type="button" aria-disabled=${isBusy} onClick=${turn}>${queue.paused ? 'Resume' : 'Pause'}</button>
+        <button type="button" class="danger" aria-disabled=${isBusy} onClick=${purge}>Purge</button>
         <${Problem} of=${problem} />`;
 }
 

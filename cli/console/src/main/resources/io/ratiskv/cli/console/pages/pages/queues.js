@@ -1,12 +1,12 @@
 // The Queues page: all queues, preceded by those that need attention.
-import {html, useState} from '../vendor/preact.js';
+import {html} from '../vendor/preact.js';
 import {LIVE_MS, useAnswer} from '../live.js';
 import {count, duration, perSecond, size, some} from '../parts/format.js';
 import {Answer, Empty} from '../parts/notices.js';
 import {Page} from '../parts/page.js';
 import {Table} from '../parts/table.js';
 import {Visible} from '../parts/text.js';
-import {link} from '../route.js';
+import {link, useRemembered} from '../route.js';
 import {rates, useReadings} from './queue-rates.js';
 import {concerns, deadLetterQueues} from './queue-state.js';
 
@@ -37,7 +37,7 @@ const COLUMNS = [
 export function Queues({cluster}) {
     const answer = useAnswer('api/queues', LIVE_MS);
     const readings = useReadings(answer.data, cluster, READINGS_MAX);
-    const [filter, setFilter] = useState('');
+    const [filter, setFilter] = useRemembered('filter', '');
     const queues = answer.data?.queues ?? [];
     const dead = deadLetterQueues(queues);
     const found = queues.filter(({name}) => name.toLowerCase().includes(filter.toLowerCase()));

@@ -118,7 +118,7 @@ function Actions({saga, namespace, onDone}) {
     ].filter(Boolean);
     return html`${ways.length > 0 && html`<${Section} title="Actions">
             <dl class="ways">${ways.map(({name, when, act}) => html`<div>
-                <dt><button type="button" disabled=${isBusy} onClick=${act}>${name}</button></dt><dd>${when}</dd></div>`)}</dl>
+                <dt><button type="button" aria-disabled=${isBusy} onClick=${act}>${name}</button></dt><dd>${when}</dd></div>`)}</dl>
             <${Problem} of=${problem} />
         <//>`}
         ${(phase === 'running' || isStuck) && html`<${Signal} ...${{id, namespace, saga, onDone}} />`}`;
@@ -143,6 +143,6 @@ function Signal({id, namespace, saga, onDone}) {
             <datalist id="waiting">${waiting.map(step => html`<option value=${step} />`)}</datalist></div>
         <div class="field"><label for="body">Payload for later steps</label>
             <input id="body" autocomplete="off" value=${body} onInput=${event => setBody(event.target.value)} /></div>
-        <button disabled=${isBusy}>Send signal</button>
+        <button aria-disabled=${isBusy}>Send signal</button>
     </form><${Problem} of=${problem} /><//>`;
 }

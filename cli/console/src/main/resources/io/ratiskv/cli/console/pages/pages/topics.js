@@ -1,12 +1,12 @@
 // All topics with their bindings.
-import {html, useState} from '../vendor/preact.js';
+import {html} from '../vendor/preact.js';
 import {LIVE_MS, useAnswer} from '../live.js';
 import {count, some} from '../parts/format.js';
 import {Answer, Empty} from '../parts/notices.js';
 import {Page} from '../parts/page.js';
 import {Table} from '../parts/table.js';
 import {Visible} from '../parts/text.js';
-import {link} from '../route.js';
+import {link, useRemembered} from '../route.js';
 import {mayChange} from '../session.js';
 
 /** More rows make a page slow; the filter finds the others. */
@@ -27,7 +27,7 @@ export const Bindings = ({of, withQueues = false}) => html`<${Table} caption="Bi
 
 export function Topics() {
     const answer = useAnswer('api/topics', LIVE_MS);
-    const [filter, setFilter] = useState('');
+    const [filter, setFilter] = useRemembered('filter', '');
     const bindings = answer.data?.bindings ?? [];
     const defined = (answer.data?.definitions ?? []).filter(({topic}) => topic.toLowerCase().includes(filter.toLowerCase()));
     const found = bindings.filter(({topic, queue}) => [topic, queue].some(name => name.toLowerCase().includes(filter.toLowerCase())));

@@ -59,10 +59,10 @@ function Settle({id, namespace, onDone}) {
         if (isSure) {
             run(async () => {
                 const {done} = await change('api/transaction/settle', {id, namespace});
-                say(`Settled: ${done}.`);
+                say(done);
                 onDone();
             });
         }
     };
-    return html`<button type="button" class="danger" disabled=${isBusy} onClick=${settle}>Settle</button><${Problem} of=${problem} />`;
+    return html`<button type="button" class="danger" aria-disabled=${isBusy} onClick=${settle}>Settle</button><${Problem} of=${problem} />`;
 }

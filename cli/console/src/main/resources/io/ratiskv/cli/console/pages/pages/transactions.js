@@ -9,7 +9,7 @@ import {Answer, Empty, Problem, say} from '../parts/notices.js';
 import {Page, Section} from '../parts/page.js';
 import {Table} from '../parts/table.js';
 import {Visible} from '../parts/text.js';
-import {go, link} from '../route.js';
+import {go, link, useRemembered} from '../route.js';
 import {mayChange} from '../session.js';
 import {Advice} from './findings.js';
 
@@ -69,11 +69,11 @@ function RetryAll({namespace, kind, onDone}) {
             });
         }
     };
-    return html`<p><button type="button" disabled=${isBusy} onClick=${retry}>${action}</button></p><${Problem} of=${problem} />`;
+    return html`<p><button type="button" aria-disabled=${isBusy} onClick=${retry}>${action}</button></p><${Problem} of=${problem} />`;
 }
 
 function Sagas({namespace, kind, phase}) {
-    const [isAll, setAll] = useState(false);
+    const [isAll, setAll] = useRemembered('finished', false);
     const answer = useAnswer(`api/sagas?${new URLSearchParams({limit: SAGAS_MAX, all: isAll, namespace, kind, phase})}`, LIVE_MS);
     const {sagas = [], stuck = 0, omitted = 0, counts = [], withoutRunner = []} = answer.data ?? {};
     const shown = counts.filter(row => isAll || (row.phase !== 'done' && row.phase !== 'undone'));
@@ -90,7 +90,8 @@ function Sagas({namespace, kind, phase}) {
             ${filter && html`<p>Listed: <${Visible} text=${filter} />. <a href=${link('transactions', {namespace})}>List all sagas</a></p>`}
             ${omitted > 0 && html`<p class="notice warn">The list omits ${some(omitted, 'saga')}. Select a kind or a phase.</p>`}
             ${sagas.length === 0
-                ? html`<${Empty}>${filter ? 'No saga matches.' : 'No saga is running.'}<//>`
+                ? html`<${Empty}>${filter ? 'No saga matches.' : html`No saga is running in this namespace. A saga is a sequence of steps in several
+                    ${' '}services, which an application starts with the library <code>kv-transactions</code>; see docs/develop/sagas.md.`}<//>`
                 : html`<${Table} caption="Sagas, stuck ones first" columns=${sagaColumns(namespace)} rows=${sagas} keyOf=${({id}) => id}
                     look=${({phase}) => (phase === 'stuck' ? 'bad' : '')} />`}
         <//>
@@ -112,7 +113,8 @@ function TwoPhase({namespace}) {
     const found = answer.data?.transactions ?? [];
     return html`<${Section} title="Two-phase commits"><${Answer} answer=${answer}>
         ${found.length === 0
-            ? html`<${Empty}>Every decided transaction has finished in all its databases.<//>`
+            ? html`<${Empty}>No transaction of this namespace is unfinished. A transaction over several SQL databases is listed here
+                ${' '}from its decision until all of them have applied it; see docs/develop/transactions.md.<//>`
             : html`<${Table} caption="Unfinished transactions, those that need an operator first" columns=${transactionColumns(namespace)} rows=${found}
                 keyOf=${({id, database, branches}) => `${id} ${database} ${branches}`} look=${({state}) => (needsOperator(state) ? 'bad' : '')} />`}
     <//><//>`;

@@ -19,6 +19,9 @@ export function toAnswer(bytes) {
     return text === null ? {base64: toBase64(bytes)} : {text};
 }
 
+/** Null equals only null. */
+export const areEqual = (a, b) => (a && b ? a.length === b.length && a.every((byte, i) => byte === b[i]) : a === b);
+
 export function fromBase64(text) {
     return Uint8Array.from(atob(text), character => character.charCodeAt(0));
 }

@@ -45,6 +45,7 @@ const ADVICE = {
     unreachable: 'The member may have stopped, or the network may be down. This page retries automatically. You can also try another member.',
     denied: 'An administrator can grant you access with kvctl role grant.',
     busy: 'This page retries automatically.',
+    compacted: 'The store no longer has the earlier state that was requested.',
 };
 
 /** Failures that do not indicate a problem with the cluster. */
@@ -63,7 +64,7 @@ export function Answer({answer: {data, failure, at}, children}) {
         ? html`<p class="loading">Loading …</p>`
         : html`<div class=${`notice ${CALM.has(failure.code) ? '' : 'bad'}`}>
             <h2>${HEADS[failure.code] ?? 'Request failed'}</h2>
-            <p>${sentence(failure.message)}</p>
+            ${failure.code !== 'compacted' && html`<p>${sentence(failure.message)}</p>`}
             ${ADVICE[failure.code] && html`<p>${ADVICE[failure.code]}</p>`}
         </div>`;
 }

@@ -11,7 +11,7 @@ export function Table({caption, columns, rows, keyOf, look = () => ''}) {
     const [order, setOrder] = useState(null);
     // Explicit roles: browsers drop those of tables whose display is changed by the style.
     const parts = columns.reduce((sum, {wide = 0}) => sum + wide, 0);
-    return html`<table role="table">
+    return html`<div class="table"><table role="table">
         <caption class="unseen">${caption}</caption>
         <colgroup>${columns.map(({wide}) => html`<col style=${wide ? {width: `${(100 * wide) / parts}%`} : null} />`)}</colgroup>
         <thead role="rowgroup"><tr role="row">${columns.map(column => html`<${Head} ...${{column, order, setOrder}} />`)}</tr></thead>
@@ -19,7 +19,7 @@ export function Table({caption, columns, rows, keyOf, look = () => ''}) {
             ${columns.map((column, i) => html`<${i === 0 ? 'th' : 'td'} ...${i === 0 ? {role: 'rowheader', scope: 'row'} : {role: 'cell'}}
                 class=${kind(column)} data-label=${column.head}><div>${column.cell(row)}</div><//>`)}
         </tr>`)}</tbody>
-    </table>`;
+    </table></div>`;
 }
 
 const kind = column => [column.number && 'number', column.wide && 'wide'].filter(Boolean).join(' ');

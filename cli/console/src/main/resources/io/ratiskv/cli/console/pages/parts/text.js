@@ -7,11 +7,11 @@ import {pieces} from './visible.js';
 /** Longer texts are shown only on request, because each marker is a DOM element. */
 const SHOWN_MAX = 20_000;
 
-/** Renders text with markers for invisible characters. `lines` preserves line feeds and tabs. */
-export function Visible({text, lines = false}) {
+/** Renders text with markers for invisible characters. `prose` preserves spaces, and `lines` also line feeds and tabs. */
+export function Visible({text, lines = false, prose = lines}) {
     // Reusing the element makes re-rendering free.
-    return useMemo(() => html`<bdi dir="ltr">${pieces(text, lines).map(piece =>
-        typeof piece === 'string' ? piece : html`<${Mark} ...${piece} />`)}</bdi>`, [text, lines]);
+    return useMemo(() => html`<bdi dir="ltr">${pieces(text, lines, prose).map(piece =>
+        typeof piece === 'string' ? piece : html`<${Mark} ...${piece} />`)}</bdi>`, [text, lines, prose]);
 }
 
 const Mark = ({label, code, times}) =>

@@ -4,6 +4,7 @@ const CONTROLS =
     'NUL SOH STX ETX EOT ENQ ACK BEL BS TAB LF VT FF CR SO SI DLE DC1 DC2 DC3 DC4 NAK SYN ETB CAN EM SUB ESC FS GS RS US'.split(' ');
 
 const NAMES = {
+    0x0020: 'SP',
     0x007f: 'DEL',
     0x00a0: 'NBSP',
     0x00ad: 'SHY',
@@ -31,6 +32,8 @@ const NAMES = {
 
 // Format and control characters, separators other than the space, and unassigned code points.
 const HIDDEN = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Co}\p{Cn}\p{Cs}]|(?! )\p{Zs}|[\u115f\u1160\u3164\uffa0]/gu;
+// In a name, a space is recognizable only if it stands alone between two other characters.
+const HIDDEN_IN_NAME = new RegExp(`${HIDDEN.source}|(?<![^ ]) | (?![^ ])`, 'gu');
 // A joiner between two emoji combines them and hides nothing.
 const JOINS_PICTURES = /(?<=\p{Extended_Pictographic}[\ufe0f\u{1f3fb}-\u{1f3ff}]?)\u200d(?=\p{Extended_Pictographic})/uy;
 
@@ -45,11 +48,12 @@ function markOf(character) {
  * Splits a text into strings to show as they are and marks {label, code, times}; a repeated character is one mark.
  *
  * @param {boolean} lines line feeds and tabs stay, for texts of several lines
+ * @param {boolean} prose all spaces stay, for sentences
  */
-export function pieces(text, lines = false) {
+export function pieces(text, lines = false, prose = lines) {
     const found = [];
     let shown = 0;
-    for (const hit of text.matchAll(HIDDEN)) {
+    for (const hit of text.matchAll(prose ? HIDDEN : HIDDEN_IN_NAME)) {
         JOINS_PICTURES.lastIndex = hit.index;
         if ((lines && (hit[0] === '\n' || hit[0] === '\t')) || JOINS_PICTURES.test(text)) {
             continue;
@@ -74,7 +78,7 @@ export function pieces(text, lines = false) {
 
 /** Returns the same as plain text, for places that cannot contain elements. */
 export function plainly(text) {
-    return pieces(text)
+    return pieces(text, false, true)
         .map(piece => (typeof piece === 'string' ? piece : `[${piece.label}]`.repeat(piece.times)))
         .join('');
 }
