@@ -121,6 +121,8 @@
             <activation><property><name>quick</name><value>!true</value></property></activation>
             <dependencies>
                 <dependency><groupId>io.ratiskv</groupId><artifactId>kv-test-fixtures</artifactId><scope>test</scope></dependency>
+                <!-- Issues the certificates of a secured cluster. -->
+                <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
                 <!-- Publishes the metrics of outboxes and table sync, which the diagnosis reads. -->
                 <dependency>
                     <groupId>io.ratiskv</groupId><artifactId>kv-telemetry</artifactId><scope>test</scope>

@@ -41,6 +41,7 @@ final class Browser implements AutoCloseable {
     private final AtomicInteger ids = new AtomicInteger();
     private final Map<Integer, CompletableFuture<JsonValue>> answers = new ConcurrentHashMap<>();
     private final List<String> problems = new CopyOnWriteArrayList<>();
+    private final AtomicInteger unloadQuestions = new AtomicInteger();
     private String session = "";
 
     /** Where Chromium is on this machine, if it is on the PATH. */
@@ -83,6 +84,8 @@ final class Browser implements AutoCloseable {
         send("Runtime.enable", "{}");
         send("Log.enable", "{}");
         send("Page.enable", "{}");
+        // The members of a test have certificates of its own authority.
+        send("Security.setIgnoreCertificateErrors", "{\"ignore\":true}");
     }
 
     private static URI address(BufferedReader log) throws IOException {
@@ -145,6 +148,43 @@ final class Browser implements AutoCloseable {
         }
     }
 
+    /** Opens a page of the console, and waits until it shows this text. */
+    void show(String page, String text) {
+        evaluate("location.hash = " + JsonValue.quoted(page));
+        awaitText("main", text);
+    }
+
+    void awaitText(String selector, String text) {
+        await("[...document.querySelectorAll(" + JsonValue.quoted(selector) + ")].some(each => each.innerText.includes("
+                + JsonValue.quoted(text) + "))");
+    }
+
+    /** Returns the text of each matching element. */
+    List<String> texts(String selector) {
+        return evaluate("[...document.querySelectorAll(" + JsonValue.quoted(selector)
+                        + ")].map(each => each.innerText.replaceAll('\\n', ' ')).join('\\n')")
+                .lines()
+                .toList();
+    }
+
+    /** Waits until a button or link is shown, and clicks it. A dialog's buttons exist before it has opened. */
+    void click(String button) {
+        await("(() => { const found = [...document.querySelectorAll('button, a')].find(each => each.innerText === "
+                + JsonValue.quoted(button)
+                + " && !each.disabled && each.ariaDisabled !== 'true' && each.getClientRects().length > 0);"
+                + " found?.focus(); found?.click(); return !!found; })()");
+    }
+
+    void typeInto(String id, String text) {
+        await("(document.getElementById('" + id + "').focus(), document.activeElement.id === '" + id + "')");
+        type(text);
+    }
+
+    /** Returns how often the browser has asked whether to leave a page. The answer is always yes. */
+    int unloadQuestions() {
+        return unloadQuestions.get();
+    }
+
     /** Presses and releases a key as on a keyboard. */
     void press(String key, int code) {
         String text = key.equals("Enter") ? ",\"text\":\"\\r\"" : "";
@@ -168,8 +208,12 @@ final class Browser implements AutoCloseable {
         CompletableFuture<JsonValue> answer = new CompletableFuture<>();
         answers.put(id, answer);
         String of = session.isEmpty() ? "" : ",\"sessionId\":\"" + session + "\"";
-        socket.sendText("{\"id\":" + id + of + ",\"method\":\"" + method + "\",\"params\":" + parameters + "}", true)
-                .join();
+        synchronized (this) {
+            socket.sendText(
+                            "{\"id\":" + id + of + ",\"method\":\"" + method + "\",\"params\":" + parameters + "}",
+                            true)
+                    .join();
+        }
         JsonValue found =
                 answer.orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
         return field(found, "result").orElseThrow(() -> new AssertionError(method + ": " + found.compact()));
@@ -226,6 +270,10 @@ final class Browser implements AutoCloseable {
                     .ifPresent(
                             id -> answers.remove(Integer.parseInt(id.compact())).complete(found));
             String method = text(found, "method");
+            if (method.equals("Page.javascriptDialogOpening")) {
+                unloadQuestions.incrementAndGet();
+                Thread.startVirtualThread(() -> send("Page.handleJavaScriptDialog", "{\"accept\":true}"));
+            }
             boolean isError = method.equals("Runtime.exceptionThrown")
                     || (method.equals("Runtime.consoleAPICalled") && text.contains("\"type\":\"error\""))
                     || (method.equals("Log.entryAdded") && text.contains("\"level\":\"error\""));

@@ -1,17 +1,21 @@
 package io.ratiskv.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.cli.health.ReportedJobs;
-import io.ratiskv.cli.text.JsonValue;
 import io.ratiskv.client.AccessControl;
 import io.ratiskv.client.Bytes;
+import io.ratiskv.client.Consume;
+import io.ratiskv.client.Deliveries;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Queues;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
+import io.ratiskv.client.Txn;
+import io.ratiskv.client.TxnResult;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.memory.MemoryKv;
@@ -22,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Flow;
@@ -38,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class PagesInBrowserIT {
     private static final int TAB = 9;
     private static final int ENTER = 13;
+    private static final int ESCAPE = 27;
     private static final int STEPS_MAX = 40;
 
     @TempDir
@@ -60,6 +66,13 @@ final class PagesInBrowserIT {
                 throw new PermissionDeniedException("no role grants read on this range", null);
             }
             return super.range(range);
+        }
+
+        @Override
+        public TxnResult txn(Txn txn) {
+            return txn.success().stream().anyMatch(Message.class::isInstance)
+                    ? MEMBER.client().txn(txn)
+                    : super.txn(txn);
         }
 
         @Override
@@ -122,17 +135,18 @@ final class PagesInBrowserIT {
         assertThat(browser.evaluate("location.hash"))
                 .as("the token is gone from the address")
                 .isEmpty();
-        show("#keys", "folder");
-        click("orders/");
+        browser.show("#keys", "folder");
+        browser.click("orders/");
         browser.await("document.querySelector('main').innerText.includes('orders/1')");
-        show("#key?key=orders%2F1", "\"state\": \"paid\"");
-        show("#queues", "mails");
-        show("#queue?name=mails", "hello");
-        show("#topics", "order.*");
-        show("#send?topic=shop", "Routing key");
-        show("#transactions", "No saga is running");
-        show("#sync", "kvctl sync run FILE");
-        show("#access", "Access");
+        browser.show("#key?key=orders%2F1", "\"state\": \"paid\"");
+        browser.show("#queues", "mails");
+        browser.show("#queue?name=mails", "hello");
+        browser.show("#topics", "order.*");
+        browser.show("#send?topic=shop", "Routing key");
+        browser.show("#transactions", "No saga is running");
+        browser.awaitText("main", "docs/develop/sagas.md");
+        browser.show("#sync", "kvctl sync run FILE");
+        browser.show("#access", "Access");
         assertThat(browser.problems()).isEmpty();
     }
 
@@ -140,21 +154,21 @@ final class PagesInBrowserIT {
     void a_user_restricted_to_a_prefix_is_prompted_for_a_key_prefix() {
         readablePrefix = "orders/";
 
-        show("#keys", "Enter a key prefix");
+        browser.show("#keys", "Enter a key prefix");
         assertThat(browser.evaluate("document.querySelector('main').innerText")).doesNotContain("Permission denied");
 
-        typeInto("prefix", "orders/");
-        click("Show");
+        browser.typeInto("prefix", "orders/");
+        browser.click("Show");
         browser.await("document.querySelector('main').innerText.includes('orders/1')");
-        show("#keys?prefix=users%2F", "Permission denied");
+        browser.show("#keys?prefix=users%2F", "Permission denied");
     }
 
     @Test
     void markup_and_control_characters_in_keys_and_values_are_shown_as_text() {
         db.put("<img src=x onerror=alert(1)>", "<script>alert(2)</script>");
         db.put("\u202eexe.txt", "\u0007");
-        show("#keys", "<img src=x onerror=alert(1)>");
-        show("#keys", "<script>alert(2)</script>");
+        browser.show("#keys", "<img src=x onerror=alert(1)>");
+        browser.show("#keys", "<script>alert(2)</script>");
         browser.await(
                 "[...document.querySelectorAll('main .mark')].map(mark => mark.innerText).sort().join() === 'BEL,RLO'");
         assertThat(browser.evaluate("document.querySelectorAll('main img, main script').length"))
@@ -166,7 +180,7 @@ final class PagesInBrowserIT {
         String key = "a/" + "\u00fc/".repeat(5_459) + "-last";
         db.put(key, "its value");
 
-        show("#keys?flat=yes", "-last");
+        browser.show("#keys?flat=yes", "-last");
         assertThat(Integer.parseInt(browser.evaluate("document.querySelector('main').innerText.length")))
                 .isLessThan(1_000);
 
@@ -181,7 +195,7 @@ final class PagesInBrowserIT {
 
     @Test
     void the_list_of_queues_shows_how_many_messages_are_sent_per_second() {
-        show("#queues", "mails");
+        browser.show("#queues", "mails");
         String rate = "parseFloat(document.querySelector('[data-label=\"Sent/s\"]').innerText)";
         for (int i = 0; i < 100; i++) {
             db.queues().send(Message.to("mails"));
@@ -214,36 +228,36 @@ final class PagesInBrowserIT {
 
     @Test
     void a_test_message_is_sent_after_a_confirmation_and_one_that_reaches_no_queue_is_reported() {
-        show("#topics", "order.*");
-        click("Send to the topic");
-        typeInto("routing-key", "order");
-        typeInto("value", "order 7");
-        click("Send");
-        click("Send message");
+        browser.show("#topics", "order.*");
+        browser.click("Send to the topic");
+        browser.typeInto("routing-key", "order");
+        browser.typeInto("value", "order 7");
+        browser.click("Send");
+        browser.click("Send message");
         browser.await("document.querySelector('main [role=alert]').innerText.includes('reached no queue')");
 
-        typeInto("routing-key", ".paid");
-        click("Send");
+        browser.typeInto("routing-key", ".paid");
+        browser.click("Send");
         browser.await("document.querySelector('dialog').open");
         assertThat(db.queues().peek("mails", 0, 10)).hasSize(1);
-        click("Send message");
+        browser.click("Send message");
         long id = db.queues().peek("mails", 0, 1).get(0).id() + 1;
-        browser.await("document.querySelector('[role=status]').innerText === 'Sent as message " + id + ".'");
-        show("#message?queue=mails&id=" + id, "order.paid");
+        browser.awaitText("main [role=alert]", "mails, as message " + id);
+        browser.show("#message?queue=mails&id=" + id, "order.paid");
         browser.await("document.querySelector('main').innerText.includes('order 7')");
         assertThat(browser.problems()).isEmpty();
     }
 
     @Test
     void a_queue_is_purged_only_after_a_confirmation() {
-        show("#queue?name=mails", "hello");
-        click("Purge");
-        click("Cancel");
+        browser.show("#queue?name=mails", "hello");
+        browser.click("Purge");
+        browser.click("Cancel");
         browser.await("!document.querySelector('dialog')");
         assertThat(db.queues().peek("mails", 0, 10)).hasSize(1);
 
-        click("Purge");
-        click("Purge queue");
+        browser.click("Purge");
+        browser.click("Purge queue");
         browser.await("document.querySelector('[role=status]').innerText === '1 message deleted.'");
         browser.await("document.querySelector('main').innerText.includes('The queue is empty')");
     }
@@ -256,7 +270,7 @@ final class PagesInBrowserIT {
             {"#send?topic=%3Cimg%20src%3Dx%3E", "To the topic <img src=x>"},
             {"#queue?name=mails", "<b>.*"}
         }) {
-            show(page[0], page[1]);
+            browser.show(page[0], page[1]);
             assertThat(browser.evaluate("document.querySelectorAll('main img, main b').length"))
                     .isEqualTo("0");
         }
@@ -271,7 +285,7 @@ final class PagesInBrowserIT {
         ReportedJobs.report(db, "orders", Job.Type.OUTBOX, State.RUNNING, "", Duration.ZERO, Instant.EPOCH);
         ReportedJobs.reportSet(db, "shop", Job.Type.CAPTURE, State.RUNNING, Duration.ofMinutes(3));
 
-        show("#sync", "capture customers is blocked: a column is gone");
+        browser.show("#sync", "capture customers is blocked: a column is gone");
 
         assertThat(browser.evaluate("document.querySelector('.findings code').innerText"))
                 .isEqualTo("kvctl sync check FILE customers");
@@ -291,7 +305,7 @@ final class PagesInBrowserIT {
     void names_and_problems_of_jobs_that_look_like_markup_are_shown_as_text() {
         ReportedJobs.report(db, "<b>", Job.Type.OUTBOX, State.HOLDING, "<img src=x> \u202e", Duration.ZERO);
 
-        show("#sync", "outbox <b> is holding 3 rows: <img src=x> RLO");
+        browser.show("#sync", "outbox <b> is holding 3 rows: <img src=x> RLO");
 
         assertThat(browser.evaluate("document.querySelectorAll('main img, main b').length"))
                 .isEqualTo("0");
@@ -301,7 +315,7 @@ final class PagesInBrowserIT {
     void a_user_who_may_not_read_the_status_of_jobs_is_not_told_that_there_are_none() {
         readablePrefix = "orders/";
 
-        show("#sync", "Permission denied");
+        browser.show("#sync", "Permission denied");
 
         assertThat(browser.evaluate("document.querySelector('main').innerText")).doesNotContain("No outbox");
     }
@@ -315,9 +329,9 @@ final class PagesInBrowserIT {
         browser.open(console.url());
         browser.await("document.querySelector('h1').innerText === 'Cluster'");
 
-        show("#queue?name=mails", "order.*");
+        browser.show("#queue?name=mails", "order.*");
         assertThat(browser.evaluate("document.querySelector('main').innerText")).doesNotContain("Send", "Purge");
-        show("#send?queue=mails", "This console is read-only");
+        browser.show("#send?queue=mails", "This console is read-only");
     }
 
     @Test
@@ -343,7 +357,7 @@ final class PagesInBrowserIT {
             {"#sync", "is blocked"},
             {"#access", "Access"}
         }) {
-            show(page[0], page[1]);
+            browser.show(page[0], page[1]);
             assertThat(browser.evaluate(unseen)).as(page[0]).isEmpty();
             assertThat(browser.evaluate("document.documentElement.scrollWidth"))
                     .as(page[0])
@@ -353,8 +367,8 @@ final class PagesInBrowserIT {
 
     @Test
     void an_edit_that_conflicts_with_another_change_is_rejected_and_shows_both_values() {
-        show("#key?key=orders%2F1", "paid");
-        click("Edit");
+        browser.show("#key?key=orders%2F1", "paid");
+        browser.click("Edit");
         browser.await("document.activeElement.id === 'value'");
         browser.type("mine ");
         db.put("orders/1", "theirs");
@@ -363,15 +377,15 @@ final class PagesInBrowserIT {
         browser.await("document.querySelector('.diff').innerText.includes('theirs')");
         assertThat(db.get("orders/1").orElseThrow().valueText()).isEqualTo("theirs");
 
-        click("Keep my edit");
-        click("Save");
+        browser.click("Keep my edit");
+        browser.click("Save");
         browser.await("document.querySelector('[role=status]').innerText.startsWith('Written at revision')");
         assertThat(db.get("orders/1").orElseThrow().valueText()).contains("mine ");
     }
 
     @Test
     void a_key_is_written_with_the_keyboard_alone() {
-        show("#keys", "New key");
+        browser.show("#keys", "New key");
         tabTo("document.activeElement.innerText === 'New key'");
         browser.press("Enter", ENTER);
         browser.await("document.querySelector('h1').innerText === 'New key'");
@@ -387,8 +401,8 @@ final class PagesInBrowserIT {
 
     @Test
     void reopening_the_url_after_the_session_ends_keeps_the_page_and_the_unsaved_edit() {
-        show("#key?key=orders%2F1", "paid");
-        click("Edit");
+        browser.show("#key?key=orders%2F1", "paid");
+        browser.click("Edit");
         browser.await("document.activeElement.id === 'value'");
         browser.type("mine ");
         endSession();
@@ -400,9 +414,9 @@ final class PagesInBrowserIT {
 
     @Test
     void a_watch_rejected_for_an_ended_session_starts_after_the_next_login() {
-        show("#keys", "Watch live");
+        browser.show("#keys", "Watch live");
         endSession();
-        click("Watch live");
+        browser.click("Watch live");
         browser.await("document.querySelector('[aria-label=Changes]') !== null");
         browser.open(console.url());
         browser.await("document.querySelector('[aria-label=Changes]').innerText.includes('Watching from revision 7')");
@@ -410,40 +424,206 @@ final class PagesInBrowserIT {
 
     @Test
     void a_plain_text_error_response_is_shown_and_reported_as_no_change() {
-        show("#key?key=orders%2F1", "paid");
-        click("Edit");
+        browser.show("#key?key=orders%2F1", "paid");
+        browser.click("Edit");
         browser.await("document.activeElement.id === 'value'");
         browser.type("mine ");
         // The response of a member that has been secured in the meantime.
         browser.evaluate("void (window.fetch = async () => new Response('the console is served over HTTPS',"
                 + " {status: 403, headers: {'Content-Type': 'text/plain'}}))");
-        click("Save");
+        browser.click("Save");
         browser.await("document.querySelector('main [role=alert]').innerText"
                 + " === 'The console is served over HTTPS. Nothing was changed.'");
+    }
+
+    @Test
+    void leaving_an_unsaved_edit_needs_a_confirmation() {
+        browser.show("#keys", "orders/");
+        browser.show("#key?key=orders%2F1", "paid");
+        browser.click("Edit");
+        browser.typeInto("value", "mine ");
+
+        browser.evaluate("history.back()");
+        browser.awaitText("dialog[open]", "has not been saved");
+        browser.press("Escape", ESCAPE);
+        browser.await("!document.querySelector('dialog') && location.hash === '#key?key=orders%2F1'");
+        assertThat(browser.evaluate("document.querySelector('#value').value")).contains("mine ");
+
+        browser.evaluate("history.back()");
+        browser.click("Discard and leave");
+        browser.awaitText("h1", "Keys");
+
+        browser.click("New key");
+        browser.typeInto("value", "mine");
+        browser.await("!dispatchEvent(new Event('beforeunload', {cancelable: true}))");
+        int questions = browser.unloadQuestions();
+        browser.open("about:blank");
+        browser.await("location.href === 'about:blank'");
+        assertThat(browser.unloadQuestions()).isEqualTo(questions + 1);
+    }
+
+    @Test
+    void a_save_whose_response_is_lost_is_recognized_as_the_users_own() {
+        browser.evaluate("void (window.fetch = (send => async (path, options) => {"
+                + "const response = await send(path, options);"
+                + "if (options.method === 'POST') { throw new TypeError('lost'); } return response; })(fetch))");
+        browser.show("#key?key=orders%2F1", "paid");
+        browser.click("Edit");
+        browser.typeInto("value", "mine ");
+        browser.click("Save");
+        browser.awaitText(".said", "your value, written at revision " + awaitValue("orders/1", "mine "));
+        browser.await("!document.querySelector('#value')");
+
+        browser.show("#key?new=yes&key=fresh", "New key");
+        browser.typeInto("value", "first");
+        browser.click("Write");
+        browser.awaitText(".said", "your value, written at revision " + awaitValue("fresh", "first"));
+    }
+
+    private long awaitValue(String key, String part) {
+        await().until(() ->
+                db.get(key).filter(entry -> entry.valueText().contains(part)).isPresent());
+        return db.get(key).orElseThrow().modRevision();
+    }
+
+    @Test
+    void a_new_key_with_a_taken_name_is_reported_as_existing() {
+        browser.show("#key?new=yes&key=orders%2F1", "New key");
+        browser.click("Write");
+        browser.awaitText("main [role=alert]", "This key already exists. Nothing was changed.");
+    }
+
+    @Test
+    void names_that_differ_only_in_spaces_look_different() {
+        for (String key : List.of("a/b", "a/b ", "a/b c", "a/b  c", "a/b   c", " a/b")) {
+            db.put(key, "");
+        }
+        browser.show("#keys?flat=yes", "a/b c");
+
+        assertThat(browser.texts("tbody th"))
+                .containsExactly("SPa/b", "a/b", "a/bSP", "a/bSP \u00d73c", "a/bSP \u00d72c", "a/b c", "orders/1");
+    }
+
+    @Test
+    void show_and_count_read_the_keys_again_and_keep_the_focus() {
+        browser.show("#keys?prefix=orders%2F", "orders/1");
+        browser.click("Count");
+        browser.awaitText("main", "1 key at");
+        assertThat(browser.evaluate("document.activeElement.innerText")).isEqualTo("Count");
+
+        db.put("orders/2", "");
+        browser.click("Show");
+        browser.awaitText("main", "orders/2");
+        browser.awaitText("main", "2 keys at");
+    }
+
+    @Test
+    void a_damaged_address_is_reported_and_the_navigation_still_works() {
+        browser.show("#key?key64=AP8BA", "key64 is not valid base64url");
+        browser.click("Queues");
+        browser.awaitText("main", "mails");
+        assertThat(browser.problems()).isEmpty();
+    }
+
+    @Test
+    void back_restores_the_live_watch_and_the_filter() {
+        browser.show("#keys", "orders/");
+        browser.click("Watch live");
+        browser.show("#queues", "mails");
+        browser.typeInto("filter", "mai");
+        browser.click("mails");
+        browser.awaitText("main", "hello");
+
+        browser.evaluate("history.back()");
+        browser.await("document.querySelector('#filter').value === 'mai'");
+        browser.evaluate("history.back()");
+        browser.awaitText("[aria-label=Changes]", "Watching from");
+    }
+
+    @Test
+    void a_question_closes_when_its_page_is_left() {
+        browser.show("#queue?name=mails", "hello");
+        browser.click("Purge");
+        browser.await("document.querySelector('dialog').open");
+
+        browser.show("#queues", "Filter by name");
+
+        browser.await("!document.querySelector('dialog')");
+        assertThat(db.queues().peek("mails", 0, 10)).hasSize(1);
+    }
+
+    @Test
+    void pause_and_purge_keep_the_focus() {
+        browser.show("#queue?name=mails", "hello");
+        browser.click("Pause");
+        browser.await("document.activeElement.innerText === 'Resume'");
+
+        browser.click("Purge");
+        browser.click("Purge queue");
+        browser.awaitText("main", "The queue is empty");
+        assertThat(browser.evaluate("document.activeElement.innerText")).isEqualTo("Purge");
+    }
+
+    @Test
+    void the_list_of_dead_letters_follows_and_a_redrive_names_a_deleted_source_queue() throws InterruptedException {
+        db.queues().define(QueueSpec.of("failed"));
+        db.queues().define(QueueSpec.of("<b>").deadLetterQueue("failed"));
+        long id = db.queues().send(Message.to("<b>"));
+        browser.show("#queue?name=failed", "The queue is empty");
+
+        try (Deliveries deliveries = db.queues().take(Consume.from("<b>"))) {
+            deliveries.next().dead("no address");
+        }
+        browser.awaitText("tbody", "no address");
+
+        db.queues().delete("<b>");
+        browser.click("Redrive all");
+        browser.await("document.querySelector('dialog').open");
+        browser.evaluate("document.querySelector('dialog .danger').click()");
+        browser.awaitText("main [role=alert]", "0 messages redriven. The source queue <b> no longer exists.");
+        browser.click(Long.toString(id));
+        browser.click("Redrive");
+        browser.awaitText("main [role=alert]", "The source queue <b> no longer exists.");
+    }
+
+    @Test
+    void the_last_page_of_messages_offers_no_next_page() {
+        db.txn(Txn.of(Collections.nCopies(50, Message.to("mails")).toArray(Message[]::new)));
+        browser.show("#queue?name=mails", "hello");
+
+        browser.click("Next page");
+
+        browser.await("document.querySelectorAll('[aria-label=Messages] tbody tr').length === 1");
+        assertThat(browser.texts("[aria-label=Messages] button")).containsExactly("First page");
+    }
+
+    @Test
+    void a_test_message_names_each_queue_that_received_it_until_the_next_one_is_sent() {
+        db.queues().define(QueueSpec.of("audit"));
+        db.queues().bind("shop", "audit", "*.paid");
+        browser.show("#send?topic=shop", "Routing key");
+        browser.typeInto("routing-key", "order.paid");
+        browser.click("Send");
+        browser.click("Send message");
+        browser.awaitText("main [role=alert]", "Sent to 2 queues");
+        assertThat(browser.texts("main [role=alert] li"))
+                .containsExactly(
+                        "audit, as message "
+                                + db.queues().peek("audit", 0, 1).getLast().id(),
+                        "mails, as message "
+                                + db.queues().peek("mails", 0, 2).getLast().id());
+
+        browser.typeInto("routing-key", ".twice");
+        browser.click("Send");
+        browser.click("Send message");
+        browser.awaitText("main [role=alert]", "reached no queue");
+        assertThat(browser.evaluate("document.body.innerText")).doesNotContain("Sent ");
     }
 
     private static void endSession() {
         browser.evaluate(
                 "fetch('api/logout', {method: 'POST', headers: {'Content-Type': 'application/json'}, body: '{}'})");
         browser.await("document.querySelector('dialog').innerText.includes('Open the URL')");
-    }
-
-    private static void show(String page, String text) {
-        browser.evaluate("location.hash = '" + page + "'");
-        browser.await("document.querySelector('main').innerText.includes(" + JsonValue.quoted(text) + ")");
-    }
-
-    /** Waits until a button or link is shown, and clicks it. A dialog's buttons exist before it has opened. */
-    private static void click(String button) {
-        browser.await("(() => { const found = [...document.querySelectorAll('button, a')]"
-                + ".find(each => each.innerText === '" + button
-                + "' && !each.disabled && each.getClientRects().length > 0);"
-                + " found?.click(); return !!found; })()");
-    }
-
-    private static void typeInto(String id, String text) {
-        browser.await("(document.getElementById('" + id + "').focus(), document.activeElement.id === '" + id + "')");
-        browser.type(text);
     }
 
     private static void tabTo(String isThere) {
