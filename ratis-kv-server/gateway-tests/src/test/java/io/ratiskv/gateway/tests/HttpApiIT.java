@@ -362,7 +362,7 @@ class HttpApiIT {
     }
 
     @Test
-    void a_protected_range_needs_its_fencing_token() {
+    void a_protected_range_needs_its_fencing_token() throws InterruptedException {
         db.admin().protect(KeyRange.prefix("fenced/"));
         long token = FencedLock.of(db, "locks/fenced", Duration.ofMinutes(10)).lockAndGetFence();
         String commit = "{'puts': [{'key': 'fenced/a', 'value': ''}], 'fences': [%s]}";
@@ -791,7 +791,7 @@ class HttpApiIT {
     }
 
     @Test
-    void a_fencing_token_is_checked_in_a_commit_that_writes_no_protected_key() {
+    void a_fencing_token_is_checked_in_a_commit_that_writes_no_protected_key() throws InterruptedException {
         FencedLock lock = FencedLock.of(db, "locks/unfenced", Duration.ofMinutes(10));
         long token = lock.lockAndGetFence();
         String commit = "{'puts': [{'key': 'unfenced', 'value': '%s'}], 'fences': [{'token': '%d'}]}";
