@@ -27,8 +27,6 @@ public sealed interface Txn extends Op permits TxnValue {
     /** See {@link #withEtcdCompares}. */
     boolean etcdCompares();
 
-
-
     /**
      * Returns a transaction with these conditions, all of which must be true. Without conditions, the success branch
      * runs.

@@ -1,6 +1,5 @@
 package io.ratiskv.client;
 
-
 import io.ratiskv.client.WatchValue.Draft;
 import java.time.Duration;
 import java.util.Optional;
@@ -70,7 +69,6 @@ public sealed interface Watch permits WatchValue {
 
     /** See {@link #startingInBackground}. */
     boolean startsInBackground();
-
 
     /** Returns a watch of these keys, with the default settings. */
     static Watch of(KeyRange keys) {
@@ -235,5 +233,4 @@ public sealed interface Watch permits WatchValue {
         change.accept(draft);
         return draft.done();
     }
-
 }

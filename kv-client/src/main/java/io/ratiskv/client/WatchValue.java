@@ -22,7 +22,8 @@ record WatchValue(
         Optional<WaiterSelector> waiters,
         boolean resumesWhenDenied,
         boolean prefersLeader,
-        boolean startsInBackground) implements Watch {
+        boolean startsInBackground)
+        implements Watch {
     WatchValue {
         requireNonNull(keys, "keys");
         requireNonNull(resetsWhenCompacted, "resetsWhenCompacted");

@@ -198,7 +198,8 @@ class ArchitectureTest {
             .and()
             .doNotHaveSimpleName("package-info")
             .and()
-            .doNotBelongToAnyOf(KeyRangeValue.class, RangeValue.class, DeleteValue.class, TxnValue.class, WatchValue.class)
+            .doNotBelongToAnyOf(
+                    KeyRangeValue.class, RangeValue.class, DeleteValue.class, TxnValue.class, WatchValue.class)
             .should()
             .bePublic();
 

@@ -58,6 +58,7 @@ class NarrowRangeTest {
     /** Java lets {@code prefix(p).between(a, b)} call the static method of a class, which would ignore the prefix. */
     @Test
     void the_factories_of_requests_cannot_be_called_on_an_instance() {
-        assertThat(List.of(KeyRange.class, Range.class, Delete.class, Txn.class, Watch.class)).allMatch(Class::isInterface);
+        assertThat(List.of(KeyRange.class, Range.class, Delete.class, Txn.class, Watch.class))
+                .allMatch(Class::isInterface);
     }
 }

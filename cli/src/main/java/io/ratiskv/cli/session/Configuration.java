@@ -90,9 +90,11 @@ final class Configuration {
             return Optional.empty();
         }
         Optional<List<String>> filed = filedEndpoints();
-        boolean isDefaultFile = options.config == null && variable(console, "KVCTL_CONFIG").isEmpty();
+        boolean isDefaultFile =
+                options.config == null && variable(console, "KVCTL_CONFIG").isEmpty();
         if (isDefaultFile && filed.isPresent() && localCluster().isPresent() && !isLocal(filed.get())) {
-            throw twoClusters(filed.get(), path.toString(), "set KVCTL_DIR to that directory, or KVCTL_CONFIG to that file");
+            throw twoClusters(
+                    filed.get(), path.toString(), "set KVCTL_DIR to that directory, or KVCTL_CONFIG to that file");
         }
         return filed;
     }
@@ -103,9 +105,10 @@ final class Configuration {
     }
 
     private UsageException twoClusters(List<String> endpoints, String source, String remedy) {
-        return new UsageException("the local cluster is that in " + clusterDirectory().path() + ", but " + source
-                + " names " + String.join(",", endpoints) + ", so nothing was done; to choose one, " + remedy
-                + ", or use --endpoints");
+        return new UsageException(
+                "the local cluster is that in " + clusterDirectory().path() + ", but " + source
+                        + " names " + String.join(",", endpoints) + ", so nothing was done; to choose one, " + remedy
+                        + ", or use --endpoints");
     }
 
     private boolean isLocal(List<String> endpoints) {

@@ -51,8 +51,7 @@ final class RecordedHistory {
             }
             List<Op> changes =
                     lines.stream().skip(1).map(RecordedHistory::change).toList();
-            assertThat(db.txn(Txn.of(List.of(), changes, List.of())).revision())
-                    .isEqualTo(revision);
+            assertThat(db.txn(Txn.of(List.of(), changes, List.of())).revision()).isEqualTo(revision);
         }
     }
 

@@ -266,19 +266,25 @@ public final class MemoryStore {
     }
 
     private boolean isHeld(Fence fence) {
-        return entries.values().stream().anyMatch(entry -> entry.lease() != 0 && entry.createRevision() == fence.token());
+        return entries.values().stream()
+                .anyMatch(entry -> entry.lease() != 0 && entry.createRevision() == fence.token());
     }
 
     /** Applies a command completely, or rolls it back if it is rejected. */
     private <T> T apply(List<Fence> fences, Function<Command, T> body) {
         Command command = new Command(fences);
-        Optional<Fence> released = fences.stream().filter(fence -> !isHeld(fence)).findFirst();
+        Optional<Fence> released =
+                fences.stream().filter(fence -> !isHeld(fence)).findFirst();
         T result;
         try {
             result = body.apply(command);
             if (released.isPresent()) {
                 String token = Long.toString(released.get().token());
-                throw new FenceException("no lock is held with the fencing token " + token, released.get().range(), 0, null)
+                throw new FenceException(
+                                "no lock is held with the fencing token " + token,
+                                released.get().range(),
+                                0,
+                                null)
                         .initDetail(ErrorDetail.of(ErrorDetail.Kind.RELEASED_FENCE, token));
             }
         } catch (KvException rejected) {

@@ -66,7 +66,8 @@ final class ClockPoll {
             negatedMin = leastOfMajority(bounds -> -bounds.min());
             max = leastOfMajority(Bounds::max);
         }
-        if (max.isPresent() && (isLast || isHurried || max.getAsLong() + negatedMin.orElseThrow() <= AGREEMENT_MILLIS)) {
+        if (max.isPresent()
+                && (isLast || isHurried || max.getAsLong() + negatedMin.orElseThrow() <= AGREEMENT_MILLIS)) {
             result.complete(ClockOffset.newBuilder()
                     .setMinMs(-negatedMin.orElseThrow())
                     .setMaxMs(max.getAsLong())

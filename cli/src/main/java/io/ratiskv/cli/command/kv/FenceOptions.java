@@ -13,8 +13,9 @@ final class FenceOptions {
     @Option(
             names = "--fence",
             paramLabel = "[START=]TOKEN",
-            description = "Fencing token from 'kvctl lock'; the write fails unless that lock is still held. With START, it is"
-                    + " presented only to the protected range that starts at that key. May be repeated.")
+            description =
+                    "Fencing token from 'kvctl lock'; the write fails unless that lock is still held. With START, it is"
+                            + " presented only to the protected range that starts at that key. May be repeated.")
     private List<String> typed = List.of();
 
     /** Whether a token is given for this protected range. */

@@ -95,7 +95,9 @@ class TransactionRunnerTest {
                 .build();
         member.next(BodyCase.RANGE, (fake, request, out) -> fake.answer(out, request, overdue));
 
-        Committed<Boolean> found = new TransactionRunner<>(cluster, OPTIONS, tx -> tx.get("reset").isPresent(), clock::nanoTime, this::park).run();
+        Committed<Boolean> found = new TransactionRunner<>(
+                        cluster, OPTIONS, tx -> tx.get("reset").isPresent(), clock::nanoTime, this::park)
+                .run();
 
         assertThat(found.value()).isFalse();
         assertThat(found.attempts()).isEqualTo(2);
