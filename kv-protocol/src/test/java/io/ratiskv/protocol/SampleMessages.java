@@ -96,6 +96,8 @@ final class SampleMessages {
             "TakeRequest.queue",
             "TakeResponse.deliverable",
             "QueueCounters.evicted",
+            "QueueRequest.expected",
+            "QueueStatusResponse.compares_settings",
             "QueueRequest.if_absent",
             "QueueRequest.with_dead_letter_queue",
             "QueueSpec.lease",

@@ -11,8 +11,10 @@ import java.util.function.ToIntFunction;
  * @param neededBy returns the format that a command needs
  */
 public record LogFormats(int oldest, int newest, ToIntFunction<Command> neededBy) {
-    public static final LogFormats OURS =
-            new LogFormats(LogFormat.OLDEST, LogFormat.VERSION, command -> LogFormat.WRITTEN_MIN);
+    public static final LogFormats OURS = new LogFormats(
+            LogFormat.OLDEST,
+            LogFormat.VERSION,
+            command -> command.getQueue().hasExpected() ? LogFormat.WORK_BUDGET : LogFormat.WRITTEN_MIN);
 
     public LogFormats {
         if (oldest < 1 || newest < oldest) {

@@ -140,6 +140,9 @@ final class QueueValidator {
         if (problem == null && queue.getIfAbsent() && !queue.hasDefine()) {
             problem = Problem.invalid("if_absent", "applies to a definition only");
         }
+        if (problem == null && queue.hasExpected() && !queue.hasDefine()) {
+            problem = Problem.invalid("expected", "applies to a definition only");
+        }
         if (problem == null) {
             problem = Problem.ifNegative("first_id", queue.getFirstId());
         }

@@ -154,13 +154,18 @@ public final class QueueChanges {
      * @param token of the delivery
      * @throws QueueRefusedException {@code DELIVERY_GONE}
      */
-    public void settle(long token, Settlement settlement) {
+    public void settle(long token, Settlement requested) {
         work.charge(EntryWork.ROW_READ);
         QueuedMessage message = messages.delivered(token);
-        boolean ends = settlement.kind() != Settlement.Kind.EXTEND;
+        boolean ends = requested.kind() != Settlement.Kind.EXTEND;
         if (message == null || settled.contains(token) || (ends && !settled.add(token))) {
             throw QueueRefusedException.deliveryGone(token);
         }
+        // Below log format 9, such a message is deleted.
+        boolean stays = requested.kind() == Settlement.Kind.DEAD
+                && message.queue.settings.holdsDeadLetters()
+                && work.isLimited();
+        Settlement settlement = stays ? Settlement.retry(0, requested.reason()) : requested;
         if (settlement.kind() == Settlement.Kind.DONE || settlement.kind() == Settlement.Kind.DEAD) {
             Growth growth = grow(message.queue, -1, -message.bytes);
             growth.died += settlement.kind() == Settlement.Kind.DEAD ? 1 : 0;

@@ -118,10 +118,18 @@ final class QueueLoader {
             case QueueRows.KNOWN_ID ->
                 table.messages.known().keepInMemory(new KnownId(idIn(number, key), row.readLong()));
             case QueueRows.PLACE -> table.messages.restore(place(number, row));
-            case QueueRows.TOPIC -> table.topics.restore(nameIn(key), Unrouted.of(row.readByte()));
+            case QueueRows.TOPIC -> readTopic(nameIn(key), row.readByte());
             case QueueRows.WITHHELD ->
                 table.withheld.restore(new WithheldQueues.Key(row.readUTF(), row.readUTF(), row.readUTF()), names(row));
             default -> throw QueueRows.corrupt("a row of an unknown kind");
+        }
+    }
+
+    private void readTopic(String topic, int code) {
+        if (code == QueueRows.IDLE_BROADCAST) {
+            table.topics.restoreIdleBroadcast(topic);
+        } else {
+            table.topics.restore(topic, Unrouted.of(code));
         }
     }
 

@@ -48,6 +48,9 @@ final class QueueRows {
     /** Of a topic's definition: the number 0 and the topic's name. From log format 7 on. */
     static final char TOPIC = 'Y';
 
+    /** Replaces the code of {@link Unrouted} in that row; see {@link TopicTable}. From log format 9 on. */
+    static final int IDLE_BROADCAST = 3;
+
     /** See {@link WithheldQueues}: the number 0 and the name of a binding. From log format 7 on. */
     static final char WITHHELD = 'Z';
 
@@ -143,6 +146,11 @@ final class QueueRows {
         rows.put(
                 ByteBuffer.wrap(named(TOPIC, 0, topic)),
                 store -> unrouted == Unrouted.REPORT ? null : encoded(row -> row.writeByte(unrouted.code)));
+    }
+
+    void idleBroadcast(String topic) {
+        work.charge(EntryWork.ROW_CHANGED);
+        rows.put(ByteBuffer.wrap(named(TOPIC, 0, topic)), store -> encoded(row -> row.writeByte(IDLE_BROADCAST)));
     }
 
     void withheld(WithheldQueues.Key key, NavigableSet<String> queues) {

@@ -315,7 +315,7 @@ public final class QueueTable {
 
     /** Removes one pattern of the queue, or all of them if {@code pattern} is empty. */
     public void unbind(String topic, String queue, String pattern) {
-        topics.unbind(topic, queues.require(queue), pattern);
+        topics.unbind(topic, queues.require(queue), pattern, format);
         withheld.bindingsChanged(topic, queue);
     }
 

@@ -19,7 +19,7 @@ public record Settlement(Kind kind, long millis, String reason) {
         RETRY,
         /** It comes again, and no failure is counted. */
         RELEASE,
-        /** It becomes a dead letter; one that is a dead letter already is deleted. */
+        /** It becomes a dead letter. A queue without a dead-letter queue retries it, or below format 9 deletes it. */
         DEAD,
         /** The consumer needs more time. */
         EXTEND

@@ -5,7 +5,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** Maps each topic to the queues that get copies of its messages. Also holds the optional definitions. */
@@ -14,6 +16,12 @@ final class TopicTable {
     private final QueueRoutes routes;
     private final NavigableMap<String, TopicBindings> topics = new TreeMap<>();
     private final NavigableMap<String, Unrouted> definitions = new TreeMap<>();
+
+    /**
+     * The topics without a definition whose last binding was that of a temporary queue. They are broadcasts to the
+     * running instances of a service, so they discard messages until they are bound again. From log format 9 on.
+     */
+    private final Set<String> idleBroadcasts = new TreeSet<>();
 
     /** Patterns of all topics, other than {@link TopicBindings#ALL}. */
     private long filters;
@@ -55,12 +63,15 @@ final class TopicTable {
         if (bindings >= QueueBounds.bindingsMax(format)) {
             throw QueueRefusedException.tooMany("bindings", QueueBounds.bindingsMax(format));
         }
+        if (idleBroadcasts.remove(topic)) {
+            rows.defined(topic, Unrouted.REPORT);
+        }
         add(topic, queue, pattern, owner);
         return true;
     }
 
     /** @param pattern empty: all patterns of the queue */
-    void unbind(String topic, MessageQueue queue, String pattern) {
+    void unbind(String topic, MessageQueue queue, String pattern, int format) {
         TopicBindings bound = bindingsOf(topic);
         String name = queue.id.name();
         int before = bound.size();
@@ -81,6 +92,13 @@ final class TopicTable {
         }
         if (bound.size() == 0) {
             topics.remove(topic);
+            if (format >= 9
+                    && queue.settings.lease() != 0
+                    && !definitions.containsKey(topic)
+                    && idleBroadcasts.size() < QueueBounds.TOPICS_MAX) {
+                idleBroadcasts.add(topic);
+                rows.idleBroadcast(topic);
+            }
         }
         routes.bound(topic, bound);
     }
@@ -106,6 +124,7 @@ final class TopicTable {
         if (isNew && definitions.size() >= QueueBounds.TOPICS_MAX) {
             throw QueueRefusedException.tooMany("definitions of topics", QueueBounds.TOPICS_MAX);
         }
+        idleBroadcasts.remove(topic);
         restore(topic, unrouted);
         rows.defined(topic, unrouted);
         return isNew;
@@ -119,8 +138,12 @@ final class TopicTable {
         }
     }
 
+    void restoreIdleBroadcast(String topic) {
+        idleBroadcasts.add(topic);
+    }
+
     Unrouted unroutedOf(String topic) {
-        return definitions.getOrDefault(topic, Unrouted.REPORT);
+        return idleBroadcasts.contains(topic) ? Unrouted.DISCARD : definitions.getOrDefault(topic, Unrouted.REPORT);
     }
 
     /** The topics with a definition after a name, in order. */

@@ -20,12 +20,15 @@ import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.protocol.SettleRequest.Kind;
 import io.ratiskv.protocol.TopicBinding;
+import io.ratiskv.protocol.TopicSpec;
 import io.ratiskv.server.command.Command;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Queues that end with a lease or with their dead-letter queue, and topics with many queues. */
 class LeasedQueuesTest extends QueueScenario {
@@ -65,6 +68,37 @@ class LeasedQueuesTest extends QueueScenario {
         assertThat(state.queues().routes().queuesOf("news", "")).isEmpty();
         pass(1);
         assertThat(dropped()).isEqualTo(2);
+    }
+
+    private boolean refusesBroadcasts() {
+        Command required = commit(send(SendRequest.newBuilder().setTopic("news").setRequireBinding(true)));
+        return answers(required).get(0).hasError();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {8, 9})
+    void from_format_9_a_topic_of_temporary_queues_discards_until_it_is_bound_again(int storeFormat) {
+        format = storeFormat;
+        assertThat(refusesBroadcasts()).isTrue();
+        run(grant(LEASE, 1_000), define(spec("pod").setLease(LEASE)), bind("pod"));
+        pass(2_000);
+        assertThat(refusesBroadcasts()).isEqualTo(format < 9);
+        reload();
+        assertThat(refusesBroadcasts()).isEqualTo(format < 9);
+
+        run(define(spec("audit")), bind("audit"), deleteBoth("audit", true));
+        assertThat(refusesBroadcasts()).isTrue();
+        reload();
+        assertThat(refusesBroadcasts()).isTrue();
+    }
+
+    @Test
+    void a_topic_that_is_defined_to_refuse_does_so_after_its_temporary_queues_have_ended() {
+        TopicSpec.Builder strict = TopicSpec.newBuilder().setName("news").setUnrouted(TopicSpec.Unrouted.REFUSE);
+        run(change(QueueRequest.newBuilder().setDefineTopic(strict)));
+        run(grant(LEASE, HOUR_MILLIS), define(spec("pod").setLease(LEASE)), bind("pod"), revoke(LEASE));
+
+        assertThat(refusesBroadcasts()).isTrue();
     }
 
     private long dropped() {
@@ -123,6 +157,20 @@ class LeasedQueuesTest extends QueueScenario {
         assertThat(refusalOf(deleteBoth("b", false))).isEqualTo(ErrorCode.QUEUE_NOT_EMPTY);
         run(deleteBoth("b", true));
         assertThat(List.of("a", "b", "a.dead")).noneMatch(this::exists);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {8, 9})
+    void from_format_9_a_queue_without_a_dead_letter_queue_retries_a_message_that_is_settled_as_dead(int storeFormat) {
+        format = storeFormat;
+        long receipt = 1L << 62;
+        run(define(spec("a")), commit(send(to("a.dead"))), receive("a.dead", 0, receipt));
+        run(commit(settle(receipt, Kind.DEAD, "still broken")));
+
+        assertThat(peek("a.dead"))
+                .hasSize(format < 9 ? 0 : 1)
+                .allMatch(letter ->
+                        letter.getFailures() == 1 && letter.getReason().equals("still broken"));
     }
 
     @Test
