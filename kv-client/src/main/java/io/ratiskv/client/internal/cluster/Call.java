@@ -1,6 +1,10 @@
 package io.ratiskv.client.internal.cluster;
 
 import io.ratiskv.client.ClientObserver;
+import java.lang.ref.WeakReference;
+import java.util.Collections;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +13,11 @@ import org.jspecify.annotations.Nullable;
  * API layers, which pass the result on, and must never be given to application code.
  */
 public class Call<T> extends CompletableFuture<T> {
+    /** The client of each failure. Its values are weak too, because a client may refer to its latest failures. */
+    private static final Map<Throwable, WeakReference<Object>> CLIENTS =
+            Collections.synchronizedMap(new WeakHashMap<>());
+
+    private volatile @Nullable Object client;
     private volatile Runnable onGiveUp = () -> {};
 
     /** Thread: network. */
@@ -21,6 +30,27 @@ public class Call<T> extends CompletableFuture<T> {
     private boolean observed;
 
     private volatile long historyChanges;
+
+    /** Returns a call whose failure {@link #isOfOtherClient} attributes to a client, identified by its scheduler. */
+    public static <T> Call<T> of(Object client) {
+        Call<T> call = new Call<>();
+        call.client = client;
+        return call;
+    }
+
+    /** Returns whether a call of another client has failed with this exception. */
+    public static boolean isOfOtherClient(Throwable failure, Object client) {
+        WeakReference<Object> origin = CLIENTS.get(failure);
+        return origin != null && !origin.refersTo(client);
+    }
+
+    @Override
+    public boolean completeExceptionally(Throwable failure) {
+        if (client != null) {
+            CLIENTS.putIfAbsent(failure, new WeakReference<>(client));
+        }
+        return super.completeExceptionally(failure);
+    }
 
     /** Returns {@link Cluster#historyChanges} at the time of the response, once a read has succeeded. */
     public long historyChanges() {

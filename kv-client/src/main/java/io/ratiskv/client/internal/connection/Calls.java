@@ -60,7 +60,7 @@ final class Calls {
     }
 
     private <T> Call<T> begin(CallOptions options, Begin<T> begin, boolean throughGate, @Nullable Throttle throttle) {
-        Call<T> call = new Call<>();
+        Call<T> call = Call.of(network.thread());
         long deadlineNanos = network.nanoTime() + options.deadline().toNanos();
         try {
             if (throughGate) {
