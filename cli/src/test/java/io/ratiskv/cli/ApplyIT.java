@@ -192,6 +192,26 @@ final class ApplyIT {
     }
 
     @Test
+    void omitted_settings_are_reset_but_an_existing_queue_does_not_begin_to_hold_groups() throws IOException {
+        QueueSpec old = QueueSpec.of("old").holdingGroups(false);
+        db.queues()
+                .define(old.messagesMax(7)
+                        .keepingExpired()
+                        .deadLetterQueue("graves")
+                        .overflow(QueueSpec.Overflow.OLDEST_DEAD));
+        String file = ADMIN + "queues: {old: {}, new: {}, free: {hold-groups: false}}";
+
+        apply(file).expect(0);
+
+        assertThat(changes(file)).isEmpty();
+        assertThat(DefinitionsExport.of(db))
+                .contains("free:\n    hold-groups: false\n  new:", "new:\n    hold-groups: true\n  old:")
+                .contains("old:\n    hold-groups: false\ntopics:");
+        apply("queues: {old: {hold-groups: true}}").expect(0);
+        assertThat(db.queues().details("old").info().spec().holdsGroups()).isTrue();
+    }
+
+    @Test
     void a_binding_keeps_its_owner() throws IOException {
         apply("roles: {r: {manage: [q], receive: [events]}}\nusers: {bob: {roles: [r]}}\nqueues: {q: {}}")
                 .expect(0);
@@ -215,7 +235,8 @@ final class ApplyIT {
                 EmbeddedMember.alone(home.resolve("data")).start().awaitReady()) {
             String endpoints = "--endpoints=" + unsecured.endpoint();
             open.here("apply", "f", endpoints).expect(0);
-            assertThat(open.here("export", endpoints).expect(0).out()).contains("queues:\n  q: {}\ntopics:");
+            assertThat(open.here("export", endpoints).expect(0).out())
+                    .contains("queues:\n  q:\n    hold-groups: true\ntopics:");
 
             // Without a login, a binding has no owner.
             open.here("topic", "bind", "t", "q", endpoints).expect(0);
@@ -418,7 +439,8 @@ final class ApplyIT {
     }
 
     private static void randomQueue(Random random, String name) {
-        QueueSpec spec = QueueSpec.of(name);
+        // Without a stated setting, the implicit dead-letter queue of another queue would remain one.
+        QueueSpec spec = QueueSpec.of(name).messagesMax(0);
         for (int i = random.nextInt(6); i > 0; i--) {
             int number = 1 + random.nextInt(9_999);
             Duration time = Duration.ofMillis(number);
@@ -433,7 +455,7 @@ final class ApplyIT {
                             spec.timeToLive(time),
                             spec.backoff(time, time.multipliedBy(99), 1 + number / 1_000.0),
                             spec.keepingExpired(),
-                            spec.holdingGroups(),
+                            spec.holdingGroups(number % 2 == 0),
                             spec.deadLetterQueue(
                                     name.equals("q") ? "shared.dead" : pick(random, List.of("q", "shared.dead"))),
                             spec.overflow(pick(random, List.of(QueueSpec.Overflow.values())))));

@@ -36,7 +36,7 @@ public interface Delivery {
         commit(tx -> tx.settle(Settlement.later(message(), delay)));
     }
 
-    /** Moves the message to the dead-letter queue. A message that is already a dead letter is deleted. */
+    /** Moves the message to the dead-letter queue; see {@link Settlement.Kind#DEAD}. */
     void dead(String reason);
 
     /** Extends the delivery, so that it times out {@code time} from now. */

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * @param body the payload, up to {@link #BODY_BYTES_MAX} bytes
  * @param headers metadata in insertion order, up to {@link #HEADERS_BYTES_MAX} bytes in total
  * @param group the messages of a group are delivered one at a time, in the order in which they were sent; empty for no
- *     group. Later messages overtake a dead letter, unless the queue {@linkplain QueueSpec#holdingGroups holds groups}
+ *     group. By default, a dead letter {@linkplain QueueSpec#holdingGroups(boolean) blocks its group}
  * @param priority from 0 to {@link #PRIORITY_MAX}. Higher priorities are delivered first, but do not change the order
  *     within a group
  * @param delay the minimum time before delivery. The message joins the order of its group only when the delay ends, so
@@ -53,9 +53,6 @@ public record Message(
     /** The highest priority. */
     public static final int PRIORITY_MAX = 9;
 
-    /** The header that {@link #requireBinding} sets. It is not stored with the message. */
-    public static final String REQUIRE_BINDING_HEADER = "ratis-kv.require-binding";
-
     /** Does not check limits, because members of a later version may send larger values. The methods check them. */
     public Message {
         requireNonNull(queue, "queue");
@@ -76,7 +73,8 @@ public record Message(
 
     /**
      * Returns an empty message for a topic. Either every queue with a matching binding receives a copy or none does: if
-     * one of them is full, the send fails. A topic without queues discards the message.
+     * one of them is full, the send fails. It also fails, with {@link NoBindingException}, if the topic has no binding
+     * at all; see {@link Unrouted}.
      */
     public static Message toTopic(String topic) {
         return empty("", QueueBounds.name("send.topic", topic));
@@ -127,8 +125,8 @@ public record Message(
     }
 
     /**
-     * Sets the group, whose messages are delivered one at a time and in order. By default, a group continues past a
-     * dead letter, so a redrive delivers that after later messages; {@link QueueSpec#holdingGroups} prevents this.
+     * Sets the group, whose messages are delivered one at a time and in order. By default, a dead letter
+     * {@linkplain QueueSpec#holdingGroups(boolean) blocks its group} until it is redriven or deleted.
      */
     public Message group(String newGroup) {
         return with(draft -> draft.group = newGroup);
@@ -176,15 +174,9 @@ public record Message(
         });
     }
 
-    /**
-     * Returns a message that is rejected with {@link NoBindingException} if its topic has no binding at all, unless the
-     * topic is defined with {@link Unrouted#DISCARD}.
-     */
+    /** Returns this message. Every message to a topic requires a binding. */
     public Message requireBinding() {
-        Draft draft = new Draft(this);
-        draft.headers.put(REQUIRE_BINDING_HEADER, "");
-        // Not checked, because this header takes no space in the store.
-        return draft.done();
+        return this;
     }
 
     private Message with(Consumer<Draft> change) {

@@ -3,8 +3,8 @@ package io.ratiskv.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when a message matches no binding of its topic and must not be discarded; see {@link Unrouted#REFUSE} and
- * {@link Message#requireBinding}. Nothing was changed, including any writes in the same commit.
+ * Thrown when a message is sent to a topic without any binding, or matches no binding of a topic that is defined with
+ * {@link Unrouted#REFUSE}. Nothing was changed, including any writes in the same commit.
  */
 public final class NoBindingException extends RejectedException {
     private static final long serialVersionUID = 1;

@@ -5,12 +5,14 @@ import static java.util.Objects.requireNonNull;
 import io.ratiskv.client.internal.local.QueueBounds;
 import io.ratiskv.client.internal.support.Durations;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The settings of a queue. Instances are immutable; the methods return modified copies. A setting that is not specified
- * has the members' default.
+ * The settings of a queue. Instances are immutable; the methods return modified copies. A setting that is not stated
+ * has its default in a new queue, and keeps its value in an existing one.
  *
  * <p>The limits and overflow policy of a dead-letter queue bound the number of dead letters. While it is full, sends to
  * the queues that it serves are rejected, unless it has {@link Overflow#OLDEST_DELETED}. An implicitly created
@@ -26,13 +28,13 @@ import java.util.function.Consumer;
  * @param deadLetterQueue the dead-letter queue, which is created if necessary; empty for the queue's name followed by
  *     {@code .dead}
  * @param keepsExpired whether expired messages move to the dead-letter queue instead of being deleted
- * @param holdsGroups whether a dead letter blocks its group until it is redriven or deleted. Use this when consumers
- *     maintain a copy of data from a sequence of changes
+ * @param holdsGroups whether a dead letter blocks its group until it is redriven or deleted
  * @param overflow what happens when a message is sent to the full queue
  * @param backoff the delays after failures; empty to keep the queue's value, initially {@link Backoff#DEFAULT}
  * @param timeToLive the time to live of messages that have none of their own; zero for unlimited; empty to keep the
  *     queue's value, initially unlimited
  * @param lease the id of the {@linkplain #withLease lease} with which the queue ends; 0 to keep the queue's, initially none
+ * @param stated the other settings that {@link Queues#define} changes; all of them in the settings of an existing queue
  */
 public record QueueSpec(
         String name,
@@ -47,7 +49,30 @@ public record QueueSpec(
         Overflow overflow,
         Optional<Backoff> backoff,
         Optional<Duration> timeToLive,
-        long lease) {
+        long lease,
+        Set<Setting> stated) {
+    /** A setting that has no value of its own for "not stated". Its method states it. */
+    public enum Setting {
+        /** See {@link QueueSpec#messagesMax(int)}. */
+        MESSAGES_MAX,
+        /** See {@link QueueSpec#bytesMax(long)}. */
+        BYTES_MAX,
+        /** See {@link QueueSpec#failuresMax(int)}. */
+        FAILURES_MAX,
+        /** See {@link QueueSpec#handlerTime(Duration)}. */
+        HANDLER_TIME,
+        /** See {@link QueueSpec#dedupeTime(Duration)}. */
+        DEDUPE_TIME,
+        /** See {@link QueueSpec#deadLetterQueue(String)}. */
+        DEAD_LETTER_QUEUE,
+        /** See {@link QueueSpec#keepingExpired(boolean)}. */
+        KEEPS_EXPIRED,
+        /** See {@link QueueSpec#holdingGroups(boolean)}. */
+        HOLDS_GROUPS,
+        /** See {@link QueueSpec#overflow(Overflow)}. */
+        OVERFLOW
+    }
+
     /**
      * Exponential backoff: after its n-th failure a message waits for {@code first * multiplier ^ (n - 1)}, but no
      * longer than {@code max}.
@@ -84,39 +109,29 @@ public record QueueSpec(
         requireNonNull(overflow, "overflow");
         requireNonNull(backoff, "backoff");
         requireNonNull(timeToLive, "timeToLive");
+        stated = Set.copyOf(stated);
     }
 
-    /** Creates settings without a backoff or a time to live. */
-    public QueueSpec(
-            String name,
-            int messagesMax,
-            long bytesMax,
-            int failuresMax,
-            Duration handlerTime,
-            Duration dedupeTime,
-            String deadLetterQueue,
-            boolean keepsExpired,
-            boolean holdsGroups,
-            Overflow overflow) {
-        this(
-                name,
-                messagesMax,
-                bytesMax,
-                failuresMax,
-                handlerTime,
-                dedupeTime,
-                deadLetterQueue,
-                keepsExpired,
-                holdsGroups,
-                overflow,
-                Optional.empty(),
-                Optional.empty(),
-                0);
-    }
-
-    /** Returns the default settings for a queue with this name. */
+    /** Returns a definition that states nothing but the name. */
     public static QueueSpec of(String name) {
-        return new QueueSpec(name, 0, 0, 0, Duration.ZERO, Duration.ZERO, "", false, false, Overflow.REFUSE).checked();
+        // A dead-letter queue makes no dead letters, and members create it without this setting.
+        boolean holdsGroups = !name.endsWith(".dead");
+        return new QueueSpec(
+                        name,
+                        0,
+                        0,
+                        0,
+                        Duration.ZERO,
+                        Duration.ZERO,
+                        "",
+                        false,
+                        holdsGroups,
+                        Overflow.REFUSE,
+                        Optional.empty(),
+                        Optional.empty(),
+                        0,
+                        Set.of())
+                .checked();
     }
 
     private QueueSpec checked() {
@@ -139,47 +154,60 @@ public record QueueSpec(
 
     /** Sets the maximum number of messages. */
     public QueueSpec messagesMax(int newMessagesMax) {
-        return with(draft -> draft.messagesMax = newMessagesMax);
+        return stating(Setting.MESSAGES_MAX, draft -> draft.messagesMax = newMessagesMax);
     }
 
     /** Sets the maximum total size of headers and bodies. */
     public QueueSpec bytesMax(long newBytesMax) {
-        return with(draft -> draft.bytesMax = newBytesMax);
+        return stating(Setting.BYTES_MAX, draft -> draft.bytesMax = newBytesMax);
     }
 
     /** Sets the number of failures after which a message moves to the dead-letter queue. */
     public QueueSpec failuresMax(int newFailuresMax) {
-        return with(draft -> draft.failuresMax = newFailuresMax);
+        return stating(Setting.FAILURES_MAX, draft -> draft.failuresMax = newFailuresMax);
     }
 
     /** Sets how long a consumer may hold a message before the delivery times out. */
     public QueueSpec handlerTime(Duration newHandlerTime) {
-        return with(draft -> draft.handlerTime = newHandlerTime);
+        return stating(Setting.HANDLER_TIME, draft -> draft.handlerTime = newHandlerTime);
     }
 
     /** Sets how long message ids are remembered for deduplication. */
     public QueueSpec dedupeTime(Duration newDedupeTime) {
-        return with(draft -> draft.dedupeTime = newDedupeTime);
+        return stating(Setting.DEDUPE_TIME, draft -> draft.dedupeTime = newDedupeTime);
     }
 
     /** Sets the name of the dead-letter queue. */
     public QueueSpec deadLetterQueue(String newDeadLetterQueue) {
-        return with(draft -> draft.deadLetterQueue = newDeadLetterQueue);
+        return stating(Setting.DEAD_LETTER_QUEUE, draft -> draft.deadLetterQueue = newDeadLetterQueue);
     }
 
     /** Moves expired messages to the dead-letter queue instead of deleting them. */
     public QueueSpec keepingExpired() {
-        return with(draft -> draft.keepsExpired = true);
+        return keepingExpired(true);
     }
 
-    /** Makes a dead letter block its group until it is redriven or deleted. */
+    /** Sets whether expired messages move to the dead-letter queue. By default, they are deleted. */
+    public QueueSpec keepingExpired(boolean keeps) {
+        return stating(Setting.KEEPS_EXPIRED, draft -> draft.keepsExpired = keeps);
+    }
+
+    /** Makes a dead letter block its group, as in a new queue, also if the queue exists. */
     public QueueSpec holdingGroups() {
-        return with(draft -> draft.holdsGroups = true);
+        return holdingGroups(true);
+    }
+
+    /**
+     * Sets whether a dead letter blocks its group until it is redriven or deleted, which is the default. With false,
+     * the later messages of the group overtake it; use that if groups only prevent concurrent handling.
+     */
+    public QueueSpec holdingGroups(boolean holds) {
+        return stating(Setting.HOLDS_GROUPS, draft -> draft.holdsGroups = holds);
     }
 
     /** Sets what happens when a message is sent to the full queue. */
     public QueueSpec overflow(Overflow newOverflow) {
-        return with(draft -> draft.overflow = newOverflow);
+        return stating(Setting.OVERFLOW, draft -> draft.overflow = newOverflow);
     }
 
     /**
@@ -213,6 +241,10 @@ public record QueueSpec(
         return with(draft -> draft.lease = id);
     }
 
+    private QueueSpec stating(Setting setting, Consumer<Draft> change) {
+        return with(change.andThen(draft -> draft.stated.add(setting)));
+    }
+
     private QueueSpec with(Consumer<Draft> change) {
         Draft draft = new Draft(this);
         change.accept(draft);
@@ -234,6 +266,7 @@ public record QueueSpec(
         private Optional<Backoff> backoff;
         private Optional<Duration> timeToLive;
         private long lease;
+        private final Set<Setting> stated = EnumSet.noneOf(Setting.class);
 
         Draft(QueueSpec spec) {
             name = spec.name;
@@ -249,6 +282,7 @@ public record QueueSpec(
             backoff = spec.backoff;
             timeToLive = spec.timeToLive;
             lease = spec.lease;
+            stated.addAll(spec.stated);
         }
 
         QueueSpec done() {
@@ -265,7 +299,8 @@ public record QueueSpec(
                     overflow,
                     backoff,
                     timeToLive,
-                    lease);
+                    lease,
+                    stated);
         }
     }
 }

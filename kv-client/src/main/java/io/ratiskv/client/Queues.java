@@ -14,8 +14,8 @@ import java.util.concurrent.Flow;
  */
 public interface Queues {
     /**
-     * Creates a queue and its dead-letter queue, or changes the settings of an existing queue. Settings that the spec
-     * does not specify return to their defaults, except for the backoff and the time to live.
+     * Creates a queue and its dead-letter queue, or changes the stated settings of an existing queue. The others
+     * keep their values.
      *
      * @return whether the queue was created
      * @throws LimitReachedException if there are too many queues
@@ -27,6 +27,8 @@ public interface Queues {
      * operators manage the settings.
      *
      * @return whether the queue was created
+     * @throws InvalidArgumentException if the queue exists without a stated protection: holding groups, keeping expired
+     *     messages, an unlimited time to live, an overflow policy that deletes nothing, or at least the dedupe time
      * @throws LimitReachedException if there are too many queues
      */
     boolean declare(QueueSpec queue);
@@ -62,8 +64,8 @@ public interface Queues {
     boolean purge(String queue, long id);
 
     /**
-     * Moves dead letters back to their original queues and positions, and resets their failure counts. Unless a dead
-     * letter {@linkplain QueueSpec#holdsGroups holds its group}, newer messages of that group may have been handled.
+     * Moves dead letters back to their original queues and positions, and resets their failure counts. If a queue does
+     * not {@linkplain QueueSpec#holdingGroups(boolean) hold groups}, newer messages may have been handled.
      *
      * @param deadLetterQueue see {@link QueueSpec#deadLetterQueue}
      * @return the number of moved messages
@@ -95,7 +97,7 @@ public interface Queues {
 
     /**
      * Binds a queue to a topic, so that it receives a copy of every message sent to the topic from now on
-     * ({@link Message#toTopic}). A topic exists as long as a queue is bound to it.
+     * ({@link Message#toTopic}). Until its first binding, a topic refuses messages.
      *
      * @return whether the binding is new
      * @throws LimitReachedException if the topic has too many queues
@@ -119,7 +121,7 @@ public interface Queues {
     void unbind(String topic, String queue, String pattern);
 
     /**
-     * Returns whether a topic has no binding at all, and so discards every message. Unlike {@link #bindings}, this also
+     * Returns whether a topic has no binding at all. Unlike {@link #bindings}, this also
      * counts the bindings that the caller may not see. It requires the permission to send to the topic.
      */
     boolean isUnbound(String topic);
@@ -149,7 +151,7 @@ public interface Queues {
      *
      * @return the message's id, which increases across all queues; 0 if it was sent to a topic and no binding matched
      * @throws QueueFullException if the queue is full
-     * @throws NoBindingException if no binding matched and the message must not be discarded
+     * @throws NoBindingException if the topic has no binding, or is defined to refuse a message that matches none
      * @throws DuplicateMessageException if the queue has already received a message with the same message id
      */
     long send(Message message);

@@ -26,7 +26,10 @@ public record Settlement(long token, Kind kind, Duration time, String reason) im
         RETRY,
         /** Redelivers the message after {@code time}, without counting a failure. */
         RELEASE,
-        /** Moves the message to the dead-letter queue. A message that is already a dead letter is deleted. */
+        /**
+         * Moves the message to the dead-letter queue. In a queue that has none, it equals {@link #RETRY} from log
+         * format 9 on.
+         */
         DEAD,
         /** Lets the consumer hold the message for {@code time} from now. */
         EXTEND

@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The outcome of a message whose handler throws or whose commit is rejected. */
 class HandlerFailuresTest extends QueueFixture {
@@ -76,6 +77,26 @@ class HandlerFailuresTest extends QueueFixture {
         assertThat(commits).hasValue(6);
         assertThat(List.of("a", "b", "c"))
                 .allSatisfy(body -> assertThat(value("failures/" + body)).contains("0"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void refused_credentials_count_as_a_failure_only_if_they_are_those_of_another_client(boolean isOwn) {
+        AtomicBoolean refuses = new AtomicBoolean(true);
+        Error.Builder refusal = Error.newBuilder()
+                .setCode(ErrorCode.UNAUTHENTICATED)
+                .setField("credentials")
+                .setMessage("wrong password");
+        send("a");
+        one.script(request -> request.hasRange() && refuses.getAndSet(false) ? Action.error(refusal) : Action.SERVE);
+        try (KvClient other = TestClients.untimed(one).build()) {
+            queues.consume(Consume.from("jobs"), (_, _) -> (isOwn ? db : other).get("price"));
+            awaitEmpty();
+        }
+        assertThat(refuses).isFalse();
+        assertThat(settlements(Kind.RETRY))
+                .hasSize(isOwn ? 0 : 1)
+                .allMatch(retry -> retry.getReason().contains("wrong password"));
     }
 
     @Test

@@ -199,9 +199,10 @@ public final class Changes {
 
     private void queuesAndTopics() {
         Set<String> known = new HashSet<>(present.queues.keySet());
-        wanted.queues.forEach((name, spec) -> {
+        wanted.queues.forEach((name, entry) -> {
             String object = "queue " + name;
             QueueSpec before = present.queues.get(name);
+            QueueSpec spec = QueueEntry.complete(entry, before);
             String letters = QueueEntry.deadLetters(spec, before);
             if (present.temporaryQueues.contains(name) || present.temporaryQueues.contains(letters)) {
                 throw file.error(object, "", object + " or its dead-letter queue ends with a lease; use another name");

@@ -40,7 +40,7 @@ public final class DefinitionsExport {
         Map<String, Object> file = new LinkedHashMap<>();
         file.put("roles", section(all.roles, (name, grants) -> withQuota(role(grants), all, Quota.Holder.role(name))));
         file.put("users", section(all.users, (name, user) -> withQuota(user(user), all, Quota.Holder.user(name))));
-        file.put("queues", section(all.queues, (name, queue) -> QueueEntry.stated(queue, queue.deadLetterQueue())));
+        file.put("queues", section(all.queues, (name, queue) -> QueueEntry.exported(queue)));
         file.put("topics", section(all.topics, (name, unrouted) -> Map.of("unrouted", Syntax.word(unrouted))));
         file.put("bindings", section(all.bindingsByQueue, (name, bindings) -> bindings(bindings)));
         StringBuilder text = new StringBuilder(HEADER);

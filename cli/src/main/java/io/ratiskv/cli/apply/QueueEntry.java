@@ -24,11 +24,18 @@ final class QueueEntry {
         int messages = deadLetters.isEmpty() ? Integer.MAX_VALUE : 1_000_000;
         long bytes = deadLetters.isEmpty() ? Long.MAX_VALUE : 1L << 30;
         Duration time = Duration.ofMinutes(10);
-        return new QueueSpec(
-                name, messages, bytes, 10, time, time, deadLetters, false, false, QueueSpec.Overflow.REFUSE);
+        return QueueSpec.of(name)
+                .messagesMax(messages)
+                .bytesMax(bytes)
+                .failuresMax(10)
+                .handlerTime(time)
+                .dedupeTime(time)
+                .deadLetterQueue(deadLetters)
+                .keepingExpired(false)
+                .overflow(QueueSpec.Overflow.REFUSE);
     }
 
-    /** Returns a definition that also resets the backoff and the time to live, which members would otherwise keep. */
+    /** Returns a definition that states every setting, except an omitted {@code hold-groups}. */
     static QueueSpec parse(String name, YamlMapping entry) {
         QueueSpec spec = defaults(name, "").messagesMax(0).bytesMax(0).timeToLive(Duration.ZERO);
         entry.allow(settings(spec).keySet().toArray(String[]::new));
@@ -48,14 +55,20 @@ final class QueueEntry {
                 case "handler-time" -> before.handlerTime(time(text));
                 case "dedupe-time" -> before.dedupeTime(time(text));
                 case "dead-letters" -> before.deadLetterQueue(Syntax.name(text));
-                case "keep-expired" -> entry.flag(key).orElseThrow() ? before.keepingExpired() : before;
-                case "hold-groups" -> entry.flag(key).orElseThrow() ? before.holdingGroups() : before;
+                case "keep-expired" -> before.keepingExpired(entry.flag(key).orElseThrow());
+                case "hold-groups" -> before.holdingGroups(entry.flag(key).orElseThrow());
                 case "when-full" -> before.overflow(Syntax.oneOf(List.of(QueueSpec.Overflow.values()), text));
                 case "ttl" -> before.timeToLive(Units.parseDuration(text));
                 default -> before.backoff(first, max, multiplier);
             });
         }
         return spec.backoff(first, max, multiplier);
+    }
+
+    /** States {@code hold-groups}. If the entry omits it, an existing queue does not begin to block its groups. */
+    static QueueSpec complete(QueueSpec entry, @Nullable QueueSpec present) {
+        boolean isStated = entry.stated().contains(QueueSpec.Setting.HOLDS_GROUPS);
+        return entry.holdingGroups(isStated || present == null ? entry.holdsGroups() : present.holdsGroups());
     }
 
     private static Duration time(String text) {
@@ -106,6 +119,15 @@ final class QueueEntry {
         Map<String, String> stated = settings(spec, deadLetters);
         usual.forEach(stated::remove);
         return stated;
+    }
+
+    /** Returns the entry of an existing queue. It has {@code hold-groups}, which an omission would not reset. */
+    static Map<String, String> exported(QueueSpec spec) {
+        Map<String, String> entry = stated(spec, spec.deadLetterQueue());
+        if (!spec.deadLetterQueue().isEmpty()) {
+            entry.put("hold-groups", Boolean.toString(spec.holdsGroups()));
+        }
+        return entry;
     }
 
     /** Returns whether a dead-letter queue has the settings with which the definition of its source creates it. */

@@ -174,7 +174,7 @@ final class QueueLiveness {
             long start = System.nanoTime();
             List<String> wrong = new ArrayList<>(awaitEffects(Kind.HEALTHY));
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-            client.queues().define(QueueSpec.of(prefix + "target"));
+            client.queues().define(QueueSpec.of(prefix + "target").messagesMax(0));
             wrong.addAll(awaitEffects(Kind.BLOCKED));
             wrong.addAll(unexpectedEffects());
             wrong.addAll(failedByWaiting);

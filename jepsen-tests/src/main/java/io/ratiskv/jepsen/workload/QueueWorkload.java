@@ -60,9 +60,13 @@ final class QueueWorkload extends RecordedWorkload<QueueRequest, QueueResponse> 
         super(name, setup);
         String prefix = setup.prefix();
         queues = List.of(
-                QueueSpec.of(prefix + "work").messagesMax(3_000).failuresMax(4).handlerTime(QueueWork.HANDLER_TIME),
-                QueueSpec.of(prefix + "small").messagesMax(15).failuresMax(3),
-                QueueSpec.of(prefix + "audit").messagesMax(5_000).failuresMax(5));
+                QueueSpec.of(prefix + "work")
+                        .messagesMax(3_000)
+                        .failuresMax(4)
+                        .handlerTime(QueueWork.HANDLER_TIME)
+                        .holdingGroups(false),
+                QueueSpec.of(prefix + "small").messagesMax(15).failuresMax(3).holdingGroups(false),
+                QueueSpec.of(prefix + "audit").messagesMax(5_000).failuresMax(5).holdingGroups(false));
         consumers = new QueueConsumers(this, queues);
         // Outside the workload's prefix, because the history must explain every key below that.
         liveness = new QueueLiveness(

@@ -14,6 +14,7 @@ import io.ratiskv.client.Delivery;
 import io.ratiskv.client.DuplicateMessageException;
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.Message;
+import io.ratiskv.client.NoBindingException;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.QueueDetails;
 import io.ratiskv.client.QueueFullException;
@@ -26,6 +27,7 @@ import io.ratiskv.client.Queues;
 import io.ratiskv.client.Settlement;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
+import io.ratiskv.client.Unrouted;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -167,9 +169,103 @@ interface QueuesContract extends ContractFixture {
         queues().send(Message.toTopic(key("news")).body("y"));
         assertThat(bodies(a)).containsExactly("x");
         assertThat(bodies(b)).containsExactly("x", "y");
-        assertThat(queues().send(Message.toTopic(key("none")))).isZero();
         assertThat(queues().isUnbound(key("none"))).isTrue();
         assertThat(queues().isUnbound(key("news"))).isFalse();
+    }
+
+    @Test
+    default void a_topic_without_a_binding_refuses_the_whole_commit_unless_it_is_defined_to_discard() {
+        Txn order = Txn.of(Put.of(key("order"), "paid"), Message.toTopic(key("misspelled")));
+        assertThat(refused(NoBindingException.class, () -> db().txn(order))).hasMessageContaining("--unrouted discard");
+        assertThat(db().get(key("order"))).isEmpty();
+
+        queues().defineTopic(key("misspelled"), Unrouted.DISCARD);
+        assertThat(db().txn(order).send(1).queues()).isZero();
+    }
+
+    @Test
+    default void a_handler_that_sends_to_a_topic_without_a_binding_waits_for_one() {
+        String queue = key("q");
+        queues().define(QueueSpec.of(queue).failuresMax(1));
+        queues().send(Message.to(queue));
+        try (ConsumeHandle consumer = other().queues()
+                .consume(
+                        Consume.from(queue),
+                        (_, tx) -> tx.send(Message.toTopic(key("news")).body("sent")))) {
+            await().until(() -> consumer.trouble().orElse(null) instanceof NoBindingException);
+            queues().bind(key("news"), queue("audit"));
+            await().until(() -> bodies(key("audit")).equals(List.of("sent")));
+        }
+    }
+
+    @Test
+    default void a_dead_letter_blocks_its_group_unless_the_queue_is_defined_otherwise() throws InterruptedException {
+        queues().declare(QueueSpec.of(key("held")));
+        queues().declare(QueueSpec.of(key("free")).holdingGroups(false));
+        for (String queue : List.of(key("held"), key("free"))) {
+            queues().send(Message.to(queue).group("ann").body("old"));
+            queues().send(Message.to(queue).group("ann").body("new"));
+            queues().send(Message.to(queue).group("bob").body("other"));
+            try (Deliveries taken = queues().take(Consume.from(queue).prefetch(1))) {
+                taken.next().dead("unknown street");
+                assertThat(taken.next().message().bodyText()).isEqualTo(queue.equals(key("held")) ? "other" : "new");
+            }
+        }
+    }
+
+    @Test
+    default void defining_a_queue_changes_only_the_stated_settings() {
+        QueueSpec plain = QueueSpec.of(key("q"));
+        queues().define(plain.messagesMax(7)
+                .bytesMax(10_000)
+                .failuresMax(3)
+                .handlerTime(BEYOND_TIMEOUT)
+                .dedupeTime(Duration.ofHours(1))
+                .deadLetterQueue(key("graves"))
+                .keepingExpired()
+                .holdingGroups(false)
+                .overflow(QueueSpec.Overflow.OLDEST_DEAD)
+                .timeToLive(Duration.ofDays(1)));
+        QueueSpec tuned = queues().details(key("q")).info().spec();
+
+        assertThat(queues().define(plain)).isFalse();
+        assertThat(queues().define(plain.failuresMax(4))).isFalse();
+        assertThat(db().async()
+                        .queues()
+                        .define(plain.messagesMax(0).keepingExpired(false))
+                        .join())
+                .isFalse();
+
+        assertThat(queues().details(key("q")).info().spec())
+                .isEqualTo(tuned.failuresMax(4).messagesMax(1_000_000).keepingExpired(false));
+    }
+
+    @Test
+    default void declaring_a_queue_fails_if_it_lacks_a_stated_protection() {
+        QueueSpec plain = QueueSpec.of(key("q"));
+        queues().define(plain.holdingGroups(false)
+                .overflow(QueueSpec.Overflow.OLDEST_DELETED)
+                .timeToLive(Duration.ofDays(1)));
+        assertThat(queues().declare(plain)).isFalse();
+        assertThat(queues().declare(plain.dedupeTime(Duration.ofMinutes(1)))).isFalse();
+
+        for (QueueSpec stricter : List.of(
+                plain.holdingGroups(),
+                plain.timeToLive(Duration.ZERO),
+                plain.keepingExpired(),
+                plain.overflow(QueueSpec.Overflow.REFUSE),
+                plain.dedupeTime(Duration.ofHours(1)))) {
+            assertThat(refused(InvalidArgumentException.class, () -> queues().declare(stricter)))
+                    .hasMessageContaining("kvctl queue define " + key("q") + " --");
+            assertThat(db().async()
+                            .queues()
+                            .declare(stricter)
+                            .handle((_, failure) -> failure)
+                            .join())
+                    .isInstanceOf(InvalidArgumentException.class);
+            queues().define(stricter);
+            assertThat(queues().declare(stricter)).isFalse();
+        }
     }
 
     @Test

@@ -353,6 +353,18 @@ class ListenersIT extends SharedCluster {
                         .containsExactly(3, 77, 10)));
     }
 
+    @Test
+    void an_application_does_not_start_if_its_queue_lacks_a_declared_protection(KvClient db) {
+        db.queues().define(QueueSpec.of("old").holdingGroups(false));
+        start(Declaring.class, "--ratis-kv.queues.old.failures-max=3", "--ratis-kv.queues.free.holds-groups=false")
+                .close();
+        assertThat(db.queues().details("free").info().spec().holdsGroups()).isFalse();
+
+        assertThatThrownBy(() -> start(Declaring.class, "--ratis-kv.queues.old.holds-groups=true")
+                        .close())
+                .hasStackTraceContaining("kvctl queue define old --hold-groups");
+    }
+
     static class Policies {
         private final AtomicInteger attempts = new AtomicInteger();
 
@@ -451,6 +463,7 @@ class ListenersIT extends SharedCluster {
 
         assertThat(db.queues().find("pod")).isEmpty();
         assertThat(db.queues().find("pod.dead")).isEmpty();
+        assertThat(db.queues().send(Message.toTopic("broadcasts"))).isZero();
     }
 
     static class Hanging {

@@ -128,7 +128,7 @@ final class ModelingGuide {
     }
 
     void declareQueues() {
-        db.queues().define(QueueSpec.of("shipping"));
+        db.queues().declare(QueueSpec.of("shipping"));
     }
 
     boolean buy(String customerId, String item) {

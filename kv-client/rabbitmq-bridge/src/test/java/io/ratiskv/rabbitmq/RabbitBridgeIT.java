@@ -345,7 +345,7 @@ class RabbitBridgeIT {
             try (RabbitBridge bridge = bridge(InboundRoute.from("large").rejecting())) {
                 assertThat(next(channel, "large.dead").orElseThrow().getProps().getMessageId())
                         .isEqualTo("huge");
-                db.queues().define(QueueSpec.of("large"));
+                db.queues().define(QueueSpec.of("large").bytesMax(0));
                 assertThat(status(bridge).rejected()).isEqualTo(1);
             }
             try (RabbitBridge bridge = bridge(InboundRoute.from("large"))) {
@@ -372,7 +372,7 @@ class RabbitBridgeIT {
                 Gauge stalled = registry.get("ratiskv.bridge.stalled.seconds").gauge();
                 await().until(() -> status(bridge).state() == RouteStatus.State.BLOCKED);
                 await().until(() -> stalled.value() > 2.5 && channel.messageCount("limited") == 2);
-                db.queues().define(QueueSpec.of("limited"));
+                db.queues().define(QueueSpec.of("limited").messagesMax(0));
                 await().until(() -> messages("limited").size() >= 3);
             }
         }

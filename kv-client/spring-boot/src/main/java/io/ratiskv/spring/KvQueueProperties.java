@@ -20,8 +20,8 @@ import org.springframework.util.unit.DataSize;
  * @param dedupeTime how long message IDs are kept for deduplication
  * @param deadLetterQueue the name of the dead-letter queue, or empty for {@code NAME.dead}
  * @param keepsExpired whether expired messages are dead-lettered instead of deleted
- * @param holdsGroups whether a dead letter blocks its group until it is redriven or deleted
- * @param overflow what happens when the queue is full
+ * @param holdsGroups whether a dead letter blocks its group until it is redriven or deleted, or null for the default
+ * @param overflow what happens when the queue is full, or null for the default
  * @param backoff the delays between retries, or null for the default
  * @param timeToLive the retention of messages that have no time to live of their own, or null for unlimited retention
  * @param bindings the patterns of routing keys, by topic; an empty list matches every message
@@ -35,8 +35,8 @@ public record KvQueueProperties(
         @DefaultValue("0") Duration dedupeTime,
         @DefaultValue("") String deadLetterQueue,
         @DefaultValue("false") boolean keepsExpired,
-        @DefaultValue("false") boolean holdsGroups,
-        @DefaultValue("REFUSE") QueueSpec.Overflow overflow,
+        @Nullable Boolean holdsGroups,
+        QueueSpec.@Nullable Overflow overflow,
         @Nullable Backoff backoff,
         @Nullable Duration timeToLive,
         @DefaultValue Map<String, List<String>> bindings) {

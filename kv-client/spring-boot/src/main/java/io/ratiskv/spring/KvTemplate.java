@@ -82,7 +82,7 @@ public class KvTemplate {
     public void send(Message message, Object body) {
         Optional<? extends Transaction> current = writing("send");
         Message complete = addPositions.apply(Payloads.withBody(message, body, json));
-        // After an outage at startup, a topic whose bindings are still missing would drop the message.
+        // After an outage at startup, a topic whose bindings are still missing would refuse the message.
         declareQueues.run();
         current.ifPresentOrElse(tx -> tx.send(complete), () -> client.queues().send(complete));
     }

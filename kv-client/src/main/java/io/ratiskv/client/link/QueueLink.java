@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Carries messages from queues of one cluster to queues of another. Each message enters its target queue exactly once
  * and in the order of its group, after an outage of any length, and also if several processes run the same routes.
- * A message that becomes a dead letter at the source loses its place, unless that queue holds groups.
+ * A message that becomes a dead letter at the source blocks its group there, unless that queue does not hold groups.
  *
  * <pre>{@code
  * try (QueueLink link = QueueLink.start(shop, warehouse, List.of(LinkRoute.from("orders").to("incoming")))) {

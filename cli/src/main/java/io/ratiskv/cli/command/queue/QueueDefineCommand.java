@@ -72,11 +72,17 @@ final class QueueDefineCommand extends ConnectedCommand {
             description = "Move expired messages to the dead-letter queue instead of deleting them.")
     private boolean keepExpired;
 
+    @Option(names = "--no-keep-expired", description = "Delete expired messages. This is the default.")
+    private boolean deleteExpired;
+
     @Option(
             names = "--hold-groups",
             description = "When a message becomes a dead letter, block the rest of its group until it is redriven"
-                    + " or deleted.")
+                    + " or deleted. This is the default.")
     private boolean holdGroups;
+
+    @Option(names = "--no-hold-groups", description = "Let the later messages of a group overtake its dead letter.")
+    private boolean continueGroups;
 
     @Option(
             names = "--when-full",
@@ -114,27 +120,26 @@ final class QueueDefineCommand extends ConnectedCommand {
             description = "Delete the new queue, with its messages, when this lease ends.")
     private @Nullable Long lease;
 
-    @Option(names = "--if-absent", description = "Leave an existing queue unchanged.")
+    @Option(
+            names = "--if-absent",
+            description =
+                    "Leave an existing queue unchanged, and fail if it lacks a given setting that protects messages.")
     private boolean ifAbsent;
 
     @Override
     protected int run(KvClient db) {
-        boolean isNew = ifAbsent
-                ? db.queues().declare(changed(QueueSpec.of(name)))
-                : db.queues().define(changed(present(db)));
+        if ((keepExpired && deleteExpired) || (holdGroups && continueGroups)) {
+            throw new UsageException("an option and its opposite with --no- exclude each other; pass only one");
+        }
+        QueueSpec spec = stated(db);
+        boolean isNew = ifAbsent ? db.queues().declare(spec) : db.queues().define(spec);
         Row row = new Row().text("queue", name).flag("created", isNew);
         session.output(Format.SIMPLE).one(row, (isNew ? "created " : ifAbsent ? "unchanged " : "changed ") + name);
         return ExitCode.OK;
     }
 
-    private QueueSpec present(KvClient db) {
-        QueueSpec spec = db.queues().find(name).map(QueueInfo::spec).orElseGet(() -> QueueSpec.of(name));
-        // Naming a dead-letter queue, even the default one, needs permissions on it.
-        return spec.deadLetterQueue().equals(name + ".dead") ? spec.deadLetterQueue("") : spec;
-    }
-
-    private QueueSpec changed(QueueSpec before) {
-        QueueSpec spec = before;
+    private QueueSpec stated(KvClient db) {
+        QueueSpec spec = QueueSpec.of(name);
         spec = lease == null ? spec : spec.withLease(lease);
         spec = messagesMax == null ? spec : spec.messagesMax(messagesMax);
         spec = bytesMax == null ? spec : spec.bytesMax(bytesMax);
@@ -142,15 +147,20 @@ final class QueueDefineCommand extends ConnectedCommand {
         spec = handlerTime == null ? spec : spec.handlerTime(handlerTime);
         spec = dedupeTime == null ? spec : spec.dedupeTime(dedupeTime);
         spec = deadLetters == null ? spec : spec.deadLetterQueue(deadLetters);
-        spec = keepExpired ? spec.keepingExpired() : spec;
-        spec = holdGroups ? spec.holdingGroups() : spec;
+        spec = keepExpired || deleteExpired ? spec.keepingExpired(keepExpired) : spec;
+        spec = holdGroups || continueGroups ? spec.holdingGroups(holdGroups) : spec;
         spec = timeToLive == null ? spec : spec.timeToLive(timeToLive);
-        spec = backoff == null && backoffMax == null && backoffMultiplier == null ? spec : withBackoff(spec);
+        spec = backoff == null && backoffMax == null && backoffMultiplier == null ? spec : withBackoff(spec, db);
         return whenFull == null ? spec : spec.overflow(overflow(whenFull));
     }
 
-    private QueueSpec withBackoff(QueueSpec spec) {
-        QueueSpec.Backoff before = spec.backoff().orElse(QueueSpec.Backoff.DEFAULT);
+    private QueueSpec withBackoff(QueueSpec spec, KvClient db) {
+        QueueSpec.Backoff before = db.queues()
+                .find(name)
+                .map(QueueInfo::spec)
+                .flatMap(QueueSpec::backoff)
+                .filter(_ -> !ifAbsent)
+                .orElse(QueueSpec.Backoff.DEFAULT);
         return spec.backoff(
                 requireNonNullElse(backoff, before.first()),
                 requireNonNullElse(backoffMax, before.max()),

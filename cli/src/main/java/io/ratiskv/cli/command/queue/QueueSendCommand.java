@@ -27,8 +27,8 @@ import picocli.CommandLine.Parameters;
         name = "send",
         description = {
             "Sends a message and prints its ID.",
-            "A message to a topic that reaches no queue is discarded: its ID is 0, and kvctl prints a"
-                    + " warning on standard error."
+            "A topic without any binding refuses the message. One that matches no pattern is discarded: its ID is 0,"
+                    + " and kvctl prints a warning on standard error."
         },
         footer = {
             "  kvctl queue send orders 'order 7'",
@@ -56,7 +56,7 @@ final class QueueSendCommand extends SessionCommand {
                     + " bindings.")
     private String routingKey = "";
 
-    @Option(names = "--mandatory", description = "Exit with 1 if the message reaches no queue.")
+    @Option(names = "--mandatory", description = "Exit with 1 if the topic discards the message.")
     private boolean mandatory;
 
     @Mixin
@@ -75,7 +75,7 @@ final class QueueSendCommand extends SessionCommand {
             names = "--group",
             paramLabel = "GROUP",
             description = "Message group. The messages of a group are delivered one at a time, in the order they"
-                    + " were sent. A group continues past a dead letter unless the queue has --hold-groups.")
+                    + " were sent. A dead letter blocks its group unless the queue has --no-hold-groups.")
     private String group = "";
 
     @Option(

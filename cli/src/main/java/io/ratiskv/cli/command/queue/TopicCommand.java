@@ -134,7 +134,8 @@ public final class TopicCommand extends CommandGroup {
                 required = true,
                 paramLabel = "ACTION",
                 description = "refuse: reject the message with the rest of its transaction. discard: only count it."
-                        + " report: discard it and raise an alert, as without a definition.")
+                        + " report: discard it and raise an alert, but reject it if the topic has no binding at all, as"
+                        + " without a definition.")
         private Unrouted unrouted = Unrouted.REPORT;
 
         @Override

@@ -184,7 +184,11 @@ public final class Errors {
             case QUEUE_NOT_FOUND ->
                 error.getTopic().isEmpty()
                         ? new QueueNotFoundException(message, error.getField(), id)
-                        : new NoBindingException(message, error.getTopic(), id);
+                        : new NoBindingException(
+                                message + "; nothing was applied. Correct the message, bind a queue first, or run"
+                                        + " 'kvctl topic define " + error.getTopic() + " --unrouted discard'",
+                                error.getTopic(),
+                                id);
             case QUEUE_FULL -> new QueueFullException(message, error.getField(), error.getLimit(), id);
             case QUEUE_NOT_EMPTY -> new QueueNotEmptyException(message, error.getField(), id);
             case DUPLICATE_MESSAGE -> new DuplicateMessageException(message, error.getField(), id);

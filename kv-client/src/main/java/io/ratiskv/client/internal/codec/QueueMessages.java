@@ -39,12 +39,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Converts queues and messages to and from protocol messages. */
 final class QueueMessages {
+    private static final Set<QueueSpec.Setting> ALL_SETTINGS = Set.of(QueueSpec.Setting.values());
+
     private QueueMessages() {}
 
     static SendRequest send(Message message) {
@@ -57,14 +60,11 @@ final class QueueMessages {
                 .setDelayMs(millis(message.delay()))
                 .setTimeToLiveMs(millis(message.timeToLive()))
                 .setMessageId(message.messageId())
-                .setRoutingKey(message.routingKey());
-        message.headers().forEach((name, value) -> {
-            if (name.equals(Message.REQUIRE_BINDING_HEADER)) {
-                request.setRequireBinding(true);
-            } else {
-                request.addHeaders(MessageHeader.newBuilder().setName(name).setValue(value));
-            }
-        });
+                .setRoutingKey(message.routingKey())
+                .setRequireBinding(!message.topic().isEmpty());
+        message.headers()
+                .forEach((name, value) -> request.addHeaders(
+                        MessageHeader.newBuilder().setName(name).setValue(value)));
         return request.build();
     }
 
@@ -154,6 +154,32 @@ final class QueueMessages {
         return request.build();
     }
 
+    /** Returns the present settings of a queue, with the stated ones replaced. */
+    static io.ratiskv.protocol.QueueSpec merged(io.ratiskv.protocol.QueueSpec present, QueueSpec queue) {
+        io.ratiskv.protocol.QueueSpec wanted = spec(queue);
+        io.ratiskv.protocol.QueueSpec.Builder merged = present.toBuilder();
+        for (QueueSpec.Setting setting : queue.stated()) {
+            merged = switch (setting) {
+                case MESSAGES_MAX -> merged.setMessagesMax(wanted.getMessagesMax());
+                case BYTES_MAX -> merged.setBytesMax(wanted.getBytesMax());
+                case FAILURES_MAX -> merged.setFailuresMax(wanted.getFailuresMax());
+                case HANDLER_TIME -> merged.setHandlerMs(wanted.getHandlerMs());
+                case DEDUPE_TIME -> merged.setDedupeMs(wanted.getDedupeMs());
+                case DEAD_LETTER_QUEUE -> merged.setDeadLetterQueue(wanted.getDeadLetterQueue());
+                case KEEPS_EXPIRED -> merged.setExpiredBecomeDead(wanted.getExpiredBecomeDead());
+                case HOLDS_GROUPS -> merged.setDeadHoldsGroup(wanted.getDeadHoldsGroup());
+                case OVERFLOW -> merged.setOverflow(wanted.getOverflow());
+            };
+        }
+        if (wanted.hasBackoff()) {
+            merged.setBackoff(wanted.getBackoff());
+        }
+        if (wanted.hasTimeToLiveMs()) {
+            merged.setTimeToLiveMs(wanted.getTimeToLiveMs());
+        }
+        return merged.build();
+    }
+
     static ConsumerRequest consumer(ConsumerRef consumer) {
         return ConsumerRequest.newBuilder()
                 .setId(consumer.id())
@@ -187,7 +213,8 @@ final class QueueMessages {
                         spec.hasTimeToLiveMs()
                                 ? Optional.of(Duration.ofMillis(spec.getTimeToLiveMs()))
                                 : Optional.empty(),
-                        spec.getLease()),
+                        spec.getLease(),
+                        ALL_SETTINGS),
                 status.getPaused(),
                 status.getReady(),
                 status.getDelayed(),

@@ -16,6 +16,7 @@ import io.ratiskv.protocol.PeekRequest;
 import io.ratiskv.protocol.QueueListRequest;
 import io.ratiskv.protocol.QueueRequest;
 import io.ratiskv.protocol.QueueStatusRequest;
+import io.ratiskv.protocol.QueueStatusResponse;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.TopicBinding;
 import io.ratiskv.protocol.TopicListRequest;
@@ -34,14 +35,39 @@ import java.util.function.Function;
 public final class QueueRpcs {
     private QueueRpcs() {}
 
-    public static Rpc<Boolean> define(QueueSpec queue) {
-        return change(request().setDefine(QueueMessages.spec(queue))).map(QueueChangeResult::created);
+    /**
+     * Creates a queue unless it exists, and returns whether it did.
+     *
+     * @param marked sets a field without effect, so that members see another request for the same idempotency key
+     */
+    public static Rpc<Boolean> create(QueueSpec queue, boolean marked) {
+        return change(request()
+                        .setDefine(QueueMessages.spec(queue))
+                        .setIfAbsent(true)
+                        .setWithDeadLetterQueue(marked))
+                .map(QueueChangeResult::created);
     }
 
-    /** Defines a queue unless it exists. */
-    public static Rpc<Boolean> declare(QueueSpec queue) {
-        return change(request().setDefine(QueueMessages.spec(queue)).setIfAbsent(true))
-                .map(QueueChangeResult::created);
+    /**
+     * Reads a queue, and returns the write that changes only its stated settings.
+     *
+     * @param always whether to return a write even if the queue has these settings
+     */
+    public static Rpc<Optional<Rpc<?>>> planChange(QueueSpec queue, boolean always) {
+        return status(queue.name(), response -> {
+            var present = response.getStatus().getSpec();
+            var merged = QueueMessages.merged(present, queue);
+            if (merged.equals(present) && !always) {
+                return Optional.empty();
+            }
+            QueueRequest.Builder write = request().setDefine(merged);
+            if (merged.getDeadLetterQueue().equals(queue.name() + ".dead")
+                    && merged.getDeadLetterQueue().equals(present.getDeadLetterQueue())) {
+                // Naming a dead-letter queue, even the default one, needs permissions on it.
+                write.getDefineBuilder().clearDeadLetterQueue();
+            }
+            return Optional.of(change(response.getComparesSettings() ? write.setExpected(present) : write));
+        });
     }
 
     public static Rpc<?> pause(String queue) {
@@ -149,11 +175,15 @@ public final class QueueRpcs {
     }
 
     public static Rpc<QueueDetails> details(String queue) {
+        return status(queue, QueueMessages::details);
+    }
+
+    private static <T> Rpc<T> status(String queue, Function<QueueStatusResponse, T> read) {
         var query = QueueStatusRequest.newBuilder().setQueue(QueueBounds.name("queue", queue));
         return Rpc.query(
                 request -> request.setQueueStatus(query),
                 Response::hasQueueStatus,
-                response -> QueueMessages.details(response.getQueueStatus()));
+                read.compose(Response::getQueueStatus));
     }
 
     /** Lists the messages after this id. */

@@ -19,7 +19,9 @@ import io.ratiskv.client.internal.codec.DeliveryRpcs;
 import io.ratiskv.client.internal.codec.KeyRpcs;
 import io.ratiskv.client.internal.codec.QueueRpcs;
 import io.ratiskv.client.internal.local.QueueBounds;
+import io.ratiskv.client.internal.local.QueueProtections;
 import io.ratiskv.client.internal.support.Durations;
+import io.ratiskv.protocol.platform.Futures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Implements {@link AsyncQueues}. */
 public final class ClientAsyncQueues implements AsyncQueues {
@@ -51,12 +54,33 @@ public final class ClientAsyncQueues implements AsyncQueues {
 
     @Override
     public CompletableFuture<Boolean> define(QueueSpec queue) {
-        return call(QueueRpcs.define(queue));
+        QueueChange change = new QueueChange(cluster, options, queue);
+        return createOrElse(QueueRpcs.create(queue, !options.idempotencyKey().isEmpty()), change::start);
     }
 
     @Override
     public CompletableFuture<Boolean> declare(QueueSpec queue) {
-        return call(QueueRpcs.declare(queue));
+        Rpc<Boolean> create = QueueRpcs.create(queue, false);
+        return QueueProtections.areStated(queue)
+                ? createOrElse(
+                        create,
+                        () -> details(queue.name())
+                                .thenAccept(found -> QueueProtections.require(
+                                        queue, found.info().spec())))
+                : call(create);
+    }
+
+    /** Like the other futures of the client, the result fails with an exception that is not wrapped. */
+    private CompletableFuture<Boolean> createOrElse(Rpc<Boolean> create, Supplier<CompletableFuture<Void>> ifPresent) {
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        call(create)
+                .thenCompose(created -> created
+                        ? CompletableFuture.completedFuture(true)
+                        : ifPresent.get().thenApply(done -> false))
+                .handle((created, failure) -> failure == null
+                        ? result.complete(created)
+                        : result.completeExceptionally(Futures.cause(failure)));
+        return result;
     }
 
     @Override

@@ -33,6 +33,7 @@ import io.ratiskv.client.internal.codec.QueueRpcs;
 import io.ratiskv.client.internal.lease.ClientLeases;
 import io.ratiskv.client.internal.local.AwaitingHandler;
 import io.ratiskv.client.internal.local.QueueBounds;
+import io.ratiskv.client.internal.local.QueueProtections;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,12 +70,20 @@ public final class ClientQueues implements Queues {
 
     @Override
     public boolean define(QueueSpec queue) {
-        return call(QueueRpcs.define(queue));
+        boolean created = call(QueueRpcs.create(queue, !options.idempotencyKey().isEmpty()));
+        if (!created) {
+            new QueueChange(cluster, options, queue).await();
+        }
+        return created;
     }
 
     @Override
     public boolean declare(QueueSpec queue) {
-        return call(QueueRpcs.declare(queue));
+        boolean created = call(QueueRpcs.create(queue, false));
+        if (!created && QueueProtections.areStated(queue)) {
+            QueueProtections.require(queue, details(queue.name()).info().spec());
+        }
+        return created;
     }
 
     @Override

@@ -1,7 +1,10 @@
 package io.ratiskv.client.internal.queue;
 
+import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.KvException;
+import io.ratiskv.client.NoBindingException;
 import io.ratiskv.client.ProtocolMismatchException;
+import io.ratiskv.client.internal.cluster.Call;
 import io.ratiskv.client.internal.support.ApplicationCode;
 import io.ratiskv.client.internal.support.Refusals;
 import java.lang.reflect.InvocationTargetException;
@@ -51,14 +54,22 @@ final class HandlerFailure {
     }
 
     /**
-     * The error of the store that is to blame instead of the message: no leader, no space, a full target queue,
-     * refused credentials, or an incomplete upgrade.
+     * The error of the store that is to blame instead of the message: no leader, no space, a full target queue, a topic
+     * without bindings, refused credentials, or an incomplete upgrade. To the consumer, another client is an external
+     * system like a database, whose errors count as failures.
+     *
+     * @param client the scheduler of the consumer's client
      */
-    Optional<KvException> transientError() {
+    Optional<KvException> transientError(Object client) {
+        if (chain.stream().anyMatch(cause -> cause instanceof KvException && Call.isOfOtherClient(cause, client))) {
+            return Optional.empty();
+        }
         return find(KvException.class)
                 .filter(error -> OpenConsumer.isTransient(error)
                         || Refusals.isOfCredentials(error)
-                        || error instanceof ProtocolMismatchException);
+                        || error instanceof ProtocolMismatchException
+                        || (error instanceof NoBindingException
+                                && error.detail().kind() != ErrorDetail.Kind.UNMATCHED_ROUTING_KEY));
     }
 
     /** The exception and those of its causes that add information. */

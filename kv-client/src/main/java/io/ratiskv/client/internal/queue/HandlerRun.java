@@ -222,7 +222,7 @@ final class HandlerRun {
             return;
         }
         Optional<RetryLaterException> later = failure.find(RetryLaterException.class);
-        Optional<KvException> error = failure.transientError();
+        Optional<KvException> error = failure.transientError(context.cluster().scheduler());
         if (later.isPresent()) {
             postpone(later.get().delay());
         } else if (messages.size() > 1
@@ -262,7 +262,8 @@ final class HandlerRun {
 
     private void fail(ReceivedMessage message, HandlerFailure failure) {
         Consume consume = context.consume();
-        // Dead-lettering a message in a dead-letter queue would delete it, also if it was sent there directly.
+        // Below log format 9, this would delete a message in a dead-letter queue, also one that was sent there
+        // directly.
         boolean dead = failure.isAnyOf(consume.notRetried())
                 && message.sent().queue().equals(consume.queue())
                 && !consume.queue().endsWith(".dead");

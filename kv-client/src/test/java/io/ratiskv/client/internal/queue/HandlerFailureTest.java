@@ -8,18 +8,20 @@ import io.ratiskv.client.internal.support.Refusals;
 import org.junit.jupiter.api.Test;
 
 class HandlerFailureTest {
+    private final Object client = new Object();
+
     @Test
     void a_failing_token_supplier_is_not_blamed_on_the_message() {
         PermissionDeniedException denied = new PermissionDeniedException("no token", null);
 
-        assertThat(new HandlerFailure(denied).transientError()).isEmpty();
-        assertThat(new HandlerFailure(denied.initDetail(Refusals.TOKEN_SUPPLIER)).transientError())
+        assertThat(new HandlerFailure(denied).transientError(client)).isEmpty();
+        assertThat(new HandlerFailure(denied.initDetail(Refusals.TOKEN_SUPPLIER)).transientError(client))
                 .isPresent();
     }
 
     @Test
     void an_expired_certificate_is_not_blamed_on_the_message() {
-        assertThat(new HandlerFailure(new TlsException("expired")).transientError())
+        assertThat(new HandlerFailure(new TlsException("expired")).transientError(client))
                 .isPresent();
     }
 

@@ -36,7 +36,11 @@ final class TurnQueues {
     /** A queue that exists needs no permission to create it. */
     private void createIfMissing(String queue) {
         if (db.queues().find(queue).isEmpty()) {
-            db.queues().declare(QueueSpec.of(queue).failuresMax(Names.QUEUE_FAILURES_MAX));
+            // A turn that has become a dead letter is replaced, and must not block its replacement.
+            db.queues()
+                    .declare(QueueSpec.of(queue)
+                            .failuresMax(Names.QUEUE_FAILURES_MAX)
+                            .holdingGroups(false));
         }
         known.add(queue);
     }

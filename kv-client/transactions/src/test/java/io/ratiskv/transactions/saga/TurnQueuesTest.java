@@ -33,7 +33,8 @@ final class TurnQueuesTest {
             queues.ensure("saga.a.1");
             queues.ensure("saga.tuned.1");
 
-            assertThat(db.queues().find("saga.a.1")).isPresent();
+            assertThat(db.queues().details("saga.a.1").info().spec().holdsGroups())
+                    .isFalse();
             assertThat(db.queues().find("saga.tuned.1").orElseThrow().spec()).isEqualTo(tuned);
         }
     }

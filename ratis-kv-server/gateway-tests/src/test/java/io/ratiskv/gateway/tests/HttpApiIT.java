@@ -392,9 +392,15 @@ class HttpApiIT {
                 "{'messagesMax': 5, 'bytesMax': '9223372036854775807', 'overflow': 'oldest-dead', 'failuresMax': 2,"
                         + "'backoff': {'first': 0.25, 'max': 10, 'multiplier': 1.5}, 'handlerTime': 30, "
                         + "'timeToLive': 100,"
-                        + "'keepExpired': true, 'deadLetterQueue': 'failed', 'holdGroups': true, 'dedupeTime': 60}";
+                        + "'keepExpired': true, 'deadLetterQueue': 'failed', 'holdGroups': false, 'dedupeTime': 60}";
         assertThat(api.ok("PUT /v1/queues/a%2Fb", settings).status()).isEqualTo(201);
         assertThat(api.ok("PUT /v1/queues/a%2Fb?ifAbsent=true", "{}").status()).isEqualTo(200);
+        assertThat(api.call("PUT /v1/queues/a%2Fb?ifAbsent=true", "{'holdGroups': true}")
+                        .at("/field"))
+                .isEqualTo("holdGroups");
+        api.ok("PUT /v1/queues/a%2Fb", "{'failuresMax': 9}", KEY, "more-attempts");
+        api.ok("PUT /v1/queues/a%2Fb", "{'failuresMax': 2}");
+        api.ok("PUT /v1/queues/a%2Fb", "{'failuresMax': 9}", KEY, "more-attempts");
         assertThat(api.ok("GET /v1/queues/a%2Fb", "").json().get("settings")).isEqualTo(RestClient.json(settings));
 
         db.queues().send(Message.to("a/b"));
@@ -450,12 +456,14 @@ class HttpApiIT {
                         .properties());
         assertThat(api.ok("GET /v1/queues/bound", "").at("/bindings/0/pattern")).isEqualTo("a.#");
         api.ok("DELETE" + binding, "");
-        assertThat(api.ok("POST /v1/topics/news/messages", "{" + message).at("/queues"))
-                .isEqualTo("0");
+        assertThat(api.call("POST /v1/topics/news/messages", "{" + message).problem())
+                .isEqualTo("409 no-binding");
     }
 
     @Test
     void a_topic_refuses_unrouted_messages_while_it_is_defined_to() {
+        define("picky", "{}");
+        api.ok("PUT /v1/topics/strict/bindings/picky?pattern=a", "");
         api.ok("PUT /v1/topics/strict", "{'unrouted': 'refuse'}");
         assertThat(api.call("POST /v1/topics/strict/messages", "{'body': 'b'}").problem())
                 .isEqualTo("409 no-binding");
@@ -470,7 +478,7 @@ class HttpApiIT {
 
     @Test
     void a_group_stays_ordered_through_release_retry_extend_and_dead_letter_settlements() {
-        define("ordered", "{'backoff': {'first': 0.001, 'max': 0.001, 'multiplier': 1}}");
+        define("ordered", "{'holdGroups': false, 'backoff': {'first': 0.001, 'max': 0.001, 'multiplier': 1}}");
         List.of("1", "2")
                 .forEach(body ->
                         db.queues().send(Message.to("ordered").group("g").body(body)));

@@ -40,17 +40,19 @@ final class QueueRoutes {
                 "holdGroups",
                 "dedupeTime",
                 "lease");
-        QueueSpec limited = json.checked("queue", () -> QueueSpec.of(name))
-                .messagesMax(json.integer("messagesMax", 1, Integer.MAX_VALUE, 0))
-                .bytesMax(json.int64("bytesMax"))
-                .overflow(json.choice("overflow", QueueSpec.Overflow.REFUSE))
-                .failuresMax(json.integer("failuresMax", 1, Integer.MAX_VALUE, 0))
-                .handlerTime(json.seconds("handlerTime", Fields.TIME_MAX))
-                .dedupeTime(json.seconds("dedupeTime", DEDUPE_TIME_MAX));
-        QueueSpec spec = json.checked("deadLetterQueue", () -> limited.deadLetterQueue(json.text("deadLetterQueue")));
+        QueueSpec named = json.checked("queue", () -> QueueSpec.of(name));
+        QueueSpec spec = json.has("deadLetterQueue")
+                ? json.checked("deadLetterQueue", () -> named.deadLetterQueue(json.text("deadLetterQueue")))
+                : named;
+        spec = json.has("messagesMax") ? spec.messagesMax(json.integer("messagesMax", 1, Integer.MAX_VALUE, 0)) : spec;
+        spec = json.has("bytesMax") ? spec.bytesMax(json.int64("bytesMax")) : spec;
+        spec = json.has("overflow") ? spec.overflow(json.choice("overflow", QueueSpec.Overflow.REFUSE)) : spec;
+        spec = json.has("failuresMax") ? spec.failuresMax(json.integer("failuresMax", 1, Integer.MAX_VALUE, 0)) : spec;
+        spec = json.has("handlerTime") ? spec.handlerTime(json.seconds("handlerTime", Fields.TIME_MAX)) : spec;
+        spec = json.has("dedupeTime") ? spec.dedupeTime(json.seconds("dedupeTime", DEDUPE_TIME_MAX)) : spec;
         spec = json.has("lease") ? spec.withLease(json.positive("lease")) : spec;
-        spec = json.flag("keepExpired") ? spec.keepingExpired() : spec;
-        spec = json.flag("holdGroups") ? spec.holdingGroups() : spec;
+        spec = json.has("keepExpired") ? spec.keepingExpired(json.flag("keepExpired")) : spec;
+        spec = json.has("holdGroups") ? spec.holdingGroups(json.flag("holdGroups")) : spec;
         spec = json.has("timeToLive") ? spec.timeToLive(json.seconds("timeToLive", Fields.TIME_MAX)) : spec;
         return json.has("backoff")
                 ? withBackoff(spec, json.object("backoff").allow("first", "max", "multiplier"))

@@ -4,13 +4,16 @@ import io.ratiskv.client.AccessControl;
 import io.ratiskv.client.Binding;
 import io.ratiskv.client.Grant;
 import io.ratiskv.client.Grant.Verb;
+import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.InvalidRequestException;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.PermissionDeniedException;
+import io.ratiskv.client.QueueInfo;
 import io.ratiskv.client.QueueNotFoundException;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Queues;
+import io.ratiskv.client.internal.local.QueueProtections;
 import io.ratiskv.client.internal.support.Refusals;
 import io.ratiskv.spring.KvProperties;
 import io.ratiskv.spring.KvQueueProperties;
@@ -23,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -100,8 +104,22 @@ public final class KvDeclarations implements QueueDeclarations, SmartLifecycle {
 
     /** Creates a listener's queue. One that exists needs no permission to create it. */
     void requireQueue(Queues queues, String queue) {
-        if (queues.find(queue).isEmpty()) {
+        Optional<QueueInfo> present = queues.find(queue);
+        if (present.isPresent()) {
+            requireProtections(spec(queue), present.get());
+        } else {
             queues.declare(spec(queue));
+        }
+    }
+
+    private static void requireProtections(QueueSpec declared, QueueInfo present) {
+        try {
+            QueueProtections.require(declared, present.spec());
+        } catch (InvalidArgumentException lacking) {
+            throw new KvSetupException(
+                    "The queue '" + declared.name() + "' lacks a declared setting: " + lacking.getMessage() + ".",
+                    "Change the queue with that command, or remove the setting from the declaration.",
+                    lacking);
         }
     }
 
@@ -142,9 +160,13 @@ public final class KvDeclarations implements QueueDeclarations, SmartLifecycle {
             boolean lacksManage = lacks(client, Verb.MANAGE, spec.name());
             // Reading needs fewer permissions than declaring. The list needs none, and is complete until roles are
             // enforced.
-            boolean exists = (lacksManage && lacks(client, Verb.RECEIVE, spec.name()))
-                    ? queues.list().stream().anyMatch(queue -> queue.name().equals(spec.name()))
-                    : queues.find(spec.name()).isPresent();
+            Optional<QueueInfo> present = (lacksManage && lacks(client, Verb.RECEIVE, spec.name()))
+                    ? queues.list().stream()
+                            .filter(queue -> queue.name().equals(spec.name()))
+                            .findFirst()
+                    : queues.find(spec.name());
+            present.ifPresent(queue -> requireProtections(spec, queue));
+            boolean exists = present.isPresent();
             if (!exists && lacksManage && client.accessControl().status().required()) {
                 LOG.warn("The queue '{}' is not declared: the user lacks the permission manage", spec.name());
             } else if (!exists && queues.declare(spec)) {
@@ -196,16 +218,19 @@ public final class KvDeclarations implements QueueDeclarations, SmartLifecycle {
     }
 
     private static QueueSpec specOf(String queue, KvQueueProperties settings) {
-        QueueSpec spec = QueueSpec.of(queue)
-                .messagesMax(settings.messagesMax())
-                .bytesMax(settings.bytesMax().toBytes())
-                .failuresMax(settings.failuresMax())
-                .handlerTime(settings.handlerTime())
-                .dedupeTime(settings.dedupeTime())
-                .deadLetterQueue(settings.deadLetterQueue())
-                .overflow(settings.overflow());
+        // Only what differs from an absent property is stated.
+        QueueSpec spec = QueueSpec.of(queue);
+        spec = settings.messagesMax() == 0 ? spec : spec.messagesMax(settings.messagesMax());
+        spec = settings.bytesMax().toBytes() == 0
+                ? spec
+                : spec.bytesMax(settings.bytesMax().toBytes());
+        spec = settings.failuresMax() == 0 ? spec : spec.failuresMax(settings.failuresMax());
+        spec = settings.handlerTime().isZero() ? spec : spec.handlerTime(settings.handlerTime());
+        spec = settings.dedupeTime().isZero() ? spec : spec.dedupeTime(settings.dedupeTime());
+        spec = settings.deadLetterQueue().isEmpty() ? spec : spec.deadLetterQueue(settings.deadLetterQueue());
+        spec = settings.overflow() == null ? spec : spec.overflow(settings.overflow());
         spec = settings.keepsExpired() ? spec.keepingExpired() : spec;
-        spec = settings.holdsGroups() ? spec.holdingGroups() : spec;
+        spec = settings.holdsGroups() == null ? spec : spec.holdingGroups(settings.holdsGroups());
         KvQueueProperties.Backoff backoff = settings.backoff();
         spec = backoff == null ? spec : spec.backoff(backoff.first(), backoff.max(), backoff.multiplier());
         return settings.timeToLive() == null ? spec : spec.timeToLive(settings.timeToLive());

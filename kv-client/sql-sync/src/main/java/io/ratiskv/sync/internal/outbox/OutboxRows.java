@@ -258,7 +258,7 @@ public final class OutboxRows implements RelaySource<OutboxRows.Row> {
                 message = positions.resolve(message);
             }
             Message sent = origin == null ? message : origin.attachTo(message);
-            return new Item(List.of(row.isTopic() ? sent.requireBinding() : sent), row.size() + OVERHEAD_BYTES, "");
+            return new Item(List.of(sent), row.size() + OVERHEAD_BYTES, "");
         } catch (IllegalArgumentException | InvalidRequestException e) {
             return Item.defective(e.getMessage() + remedy(queued));
         }

@@ -21,8 +21,7 @@ public final class Remedies {
             return reason + "; create it with 'kvctl queue define'";
         }
         if (rejection instanceof NoBindingException) {
-            return reason + "; bind a queue with 'kvctl topic bind', or let the topic discard such messages with"
-                    + " 'kvctl topic define --unrouted discard'";
+            return reason + "; 'kvctl topic bind' binds a queue";
         }
         if (rejection instanceof QueueFullException) {
             return reason + "; consume its messages, or raise its limit with 'kvctl queue define'";
