@@ -223,6 +223,14 @@ spec:
           annotations:
             summary: "Queue {{ $labels.queue }} of {{ $labels.job }} has {{ $value }} dead letters: messages that failed too often."
             runbook_url: docs/alerts.md#ratiskvdeadletters
+        - alert: RatisKvGroupsHeld
+          expr: max by (job, queue) (ratiskv_queue_dead_held_groups) > 0
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: "Message groups of queue {{ $labels.queue }} of {{ $labels.job }} wait for dead letters; 'kvctl queue show {{ $labels.queue }}' names them."
+            runbook_url: docs/alerts.md#ratiskvgroupsheld
         - alert: RatisKvTopicDiscards
           expr: min by (job, topic) (ratiskv_queue_unrouted_age_seconds) < 900
           for: 1m

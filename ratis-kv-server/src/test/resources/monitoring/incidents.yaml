@@ -622,6 +622,22 @@ tests:
       - expr: *firing
         eval_time: 55m
         exp_samples: []
+  - name: a group waits for a failed message, and then for its dead letter
+    interval: 1m
+    input_series:
+      - {series: 'ratiskv_queue_held_groups{job="kv", instance="n1", queue="orders"}', values: '1x19 0x9'}
+      - {series: 'ratiskv_queue_dead_held_groups{job="kv", instance="n1", queue="orders"}', values: '0x9 1x9 0x9'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="RatisKvGroupsHeld"}', value: 1}
+      - expr: *firing
+        eval_time: 25m
+        exp_samples: []
   - name: old messages that HTTP callers receive without a consumer are not unattended
     interval: 1m
     input_series:

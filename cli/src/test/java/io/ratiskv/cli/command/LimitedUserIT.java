@@ -207,7 +207,7 @@ final class LimitedUserIT {
 
     @Test
     void a_redrive_warns_only_if_a_group_has_continued_without_its_dead_letter() {
-        succeed("shop", "queue define shop.states --failures-max 1");
+        succeed("shop", "queue define shop.states --failures-max 1 --no-hold-groups");
         assertThat(redriveOfFailed("plain")).doesNotContain("warning");
         assertThat(redriveOfFailed("--group 7 old")).contains("warning: in shop.states,", "--hold-groups");
 
@@ -217,8 +217,8 @@ final class LimitedUserIT {
     }
 
     @Test
-    void take_until_empty_exits_when_only_a_held_group_is_left_and_doctor_notes_it() {
-        succeed("shop", "queue define shop.held --failures-max 1 --hold-groups");
+    void take_until_empty_exits_when_only_a_held_group_is_left_and_doctor_names_it() {
+        succeed("shop", "queue define shop.held --failures-max 1");
         succeed("shop", "queue send shop.held --group 7 first");
         succeed("shop", "queue send shop.held --group 7 second");
         as("shop", "queue take shop.held --messages 1 --exec false");
@@ -227,7 +227,8 @@ final class LimitedUserIT {
         assertThat(as("shop", "queue take shop.held --until-empty").output())
                 .contains("other", "behind dead letters of their groups: 1")
                 .doesNotContain("second");
-        assertThat(as("admin", "doctor").output()).contains("queue shop.held: groups are blocked");
+        assertThat(as("admin", "doctor").output())
+                .containsPattern("warning .* queue shop.held has groups that wait for a dead letter: 7 ");
 
         succeed("shop", "queue purge shop.held.dead");
         succeed("shop", "queue purge shop.held");

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 
 /**
  * Metrics of message queues and shared limits. Few queues are reported by name, because each name adds time series in
@@ -122,6 +123,12 @@ public record QueueMetrics(LiveState state, LogTimeBound logTime, IntSupplier al
                 each(QueueStatus::getHeldGroups),
                 "Message groups that are blocked because one of their messages failed or was dead-lettered.");
         figures.gauges(
+                "ratiskv_queue_dead_held_groups",
+                List.of("queue"),
+                QueueMetrics::deadHeld,
+                "Upper bound of the message groups that wait for a dead letter. Absent if the queue does not hold"
+                        + " groups.");
+        figures.gauges(
                 "ratiskv_queue_withheld_messages",
                 List.of("queue", "topic"),
                 QueueMetrics::withheld,
@@ -220,6 +227,18 @@ public record QueueMetrics(LiveState state, LogTimeBound logTime, IntSupplier al
             samples.add(queue.getCounters().getDead(), name(queue), "dead");
             samples.add(queue.getCounters().getExpired(), name(queue), "expired");
             samples.add(queue.getCounters().getEvicted(), name(queue), "evicted");
+        }
+    }
+
+    /** An exact count would read the groups, which may be on disk. */
+    private static void deadHeld(Figures now, Samples samples) {
+        Map<String, Long> letters =
+                now.named().stream().collect(Collectors.toMap(QueueMetrics::name, QueueStatus::getDeadLetters));
+        for (QueueStatus queue : now.named()) {
+            if (queue.getSpec().getDeadHoldsGroup()) {
+                long dead = letters.getOrDefault(queue.getSpec().getDeadLetterQueue(), 0L);
+                samples.add((double) Math.min(queue.getHeldGroups(), dead), name(queue));
+            }
         }
     }
 

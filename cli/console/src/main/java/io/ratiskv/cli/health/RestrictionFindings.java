@@ -147,17 +147,7 @@ public record RestrictionFindings(List<Finding> found, List<Finding> notExamined
                 .filter(queue -> queue.messages() > 0)
                 .map(QueueInfo::name)
                 .collect(toSet());
-        Set<String> blocked = queues.stream()
-                .filter(queue -> queue.heldGroups() > 0)
-                .map(QueueInfo::name)
-                .collect(toSet());
         List<Rule<QueueSpec>> rules = List.of(
-                new Rule<>(
-                        queue -> queue.holdsGroups()
-                                && blocked.contains(queue.name())
-                                && nonEmpty.contains(queue.deadLetterQueue()),
-                        "groups are blocked until their dead letters are redriven or purged",
-                        "'kvctl queue show' lists the groups; fix the cause, and run 'kvctl queue redrive'"),
                 new Rule<>(
                         queue -> !queue.holdsGroups() && nonEmpty.contains(queue.deadLetterQueue()),
                         "the dead-letter queue has messages, and their groups continue without them, out of order",

@@ -287,7 +287,7 @@ final class MetricsInUseIT {
                 () -> queues.define(QueueSpec.of("orders").messagesMax(1_000)),
                 "ratiskv_limit_used_ratio{limit=\"queues\"");
         grow(
-                () -> queues.send(Message.to("orders").body("bad")),
+                () -> queues.send(Message.to("orders").group("ann").body("bad")),
                 "ratiskv_queue_sent_messages_total",
                 "ratiskv_queue_stored_messages",
                 "ratiskv_queue_all_messages",
@@ -304,9 +304,11 @@ final class MetricsInUseIT {
                 "ratiskv_queue_waited_seconds_total",
                 "ratiskv_queue_settled_messages_total",
                 "ratiskv_queue_dead_messages",
+                "ratiskv_queue_dead_held_groups",
                 "ratiskv_queue_dead_letters_used_ratio");
         await().until(() -> members.total("ratiskv_queue_open_consumers") == 0);
-        queues.send(Message.toTopic("unbound"));
+        queues.bind("filtered", "orders", "paid");
+        queues.send(Message.toTopic("filtered"));
         for (String metric : List.of(
                 "ratiskv_queue_dropped_messages_total",
                 "ratiskv_queue_unrouted_messages_total",

@@ -39,7 +39,7 @@ final class RestrictionFindingsTest {
         List<QueueInfo> queues = List.of(
                 queue(spec("plain"), 3),
                 queue(QueueSpec.of("plain.dead"), 0),
-                queue(spec("failed"), 0),
+                queue(spec("failed").holdingGroups(false), 0),
                 queue(QueueSpec.of("failed.dead").overflow(Overflow.OLDEST_DEAD), 1),
                 queue(spec("ordered").holdingGroups(), 0),
                 queue(QueueSpec.of("ordered.dead").timeToLive(DAY).keepingExpired(), 1),

@@ -6,6 +6,7 @@ import io.ratiskv.cli.command.common.SessionCommand;
 import io.ratiskv.cli.health.ContentionFindings;
 import io.ratiskv.cli.health.Doctor;
 import io.ratiskv.cli.health.Finding;
+import io.ratiskv.cli.health.GroupFindings;
 import io.ratiskv.cli.health.HistoryFindings;
 import io.ratiskv.cli.health.MemberReport;
 import io.ratiskv.cli.health.MemberView;
@@ -64,6 +65,7 @@ public final class DoctorCommand extends SessionCommand {
             if (leader.isPresent()) {
                 waiting.addAll(TransactionFindings.ask(db));
                 waiting.addAll(SyncFindings.ask(db));
+                waiting.addAll(GroupFindings.ask(db.queues()));
                 waiting.addAll(ContentionFindings.ask(db, leader.get()));
                 RestrictionFindings checked = RestrictionFindings.ask(db, leader.get(), reports);
                 restrictions = checked.found();
