@@ -10,6 +10,7 @@ import java.util.List;
 public enum Examination {
     TRANSACTIONS,
     SYNC,
+    GROUPS,
     CONTENTION,
     RESTRICTIONS;
 
@@ -18,6 +19,7 @@ public enum Examination {
         return switch (this) {
             case TRANSACTIONS -> new Diagnosis(TransactionFindings.ask(db), List.of());
             case SYNC -> new Diagnosis(SyncFindings.ask(db), List.of());
+            case GROUPS -> new Diagnosis(GroupFindings.ask(db.queues()), List.of());
             case CONTENTION -> new Diagnosis(ContentionFindings.ask(db, leader), List.of());
             case RESTRICTIONS -> {
                 RestrictionFindings checked = RestrictionFindings.ask(db, leader, reports);
@@ -32,6 +34,7 @@ public enum Examination {
         return switch (this) {
             case TRANSACTIONS -> List.of(Grant.of(Verb.READ, KeyRange.prefix("tx/")));
             case SYNC -> List.of(jobs);
+            case GROUPS -> List.of();
             case CONTENTION -> List.of(Grant.of(Verb.OBSERVE));
             case RESTRICTIONS -> List.of(Grant.of(Verb.OBSERVE), Grant.of(Verb.BACKUP), jobs);
         };

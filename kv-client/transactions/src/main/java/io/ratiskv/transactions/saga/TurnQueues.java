@@ -37,8 +37,9 @@ final class TurnQueues {
     /** A queue that exists needs no permission to create it. */
     private void createIfMissing(String queue) {
         if (db.queues().find(queue).isEmpty()) {
-            TransactionThread.outside(
-                    () -> db.queues().declare(QueueSpec.of(queue).failuresMax(Names.QUEUE_FAILURES_MAX)));
+            // A turn that has become a dead letter is replaced, and must not block its replacement.
+            QueueSpec spec = QueueSpec.of(queue).failuresMax(Names.QUEUE_FAILURES_MAX).holdingGroups(false);
+            TransactionThread.outside(() -> db.queues().declare(spec));
         }
         known.add(queue);
     }

@@ -47,7 +47,7 @@ final class RecentFindings {
         return switch (examination) {
             case TRANSACTIONS, SYNC -> Duration.ofSeconds(10);
             // These cost more, and their findings are less urgent.
-            case CONTENTION, RESTRICTIONS -> Duration.ofSeconds(30);
+            case GROUPS, CONTENTION, RESTRICTIONS -> Duration.ofSeconds(30);
         };
     }
 
