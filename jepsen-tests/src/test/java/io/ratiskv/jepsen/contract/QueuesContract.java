@@ -31,7 +31,9 @@ import io.ratiskv.client.Unrouted;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests sending, receiving and settling messages, and administering queues. */
@@ -238,6 +240,21 @@ interface QueuesContract extends ContractFixture {
 
         assertThat(queues().details(key("q")).info().spec())
                 .isEqualTo(tuned.failuresMax(4).messagesMax(1_000_000).keepingExpired(false));
+    }
+
+    @Test
+    default void simultaneous_definitions_of_different_settings_all_take_effect() {
+        QueueSpec plain = QueueSpec.of(queue("q"));
+        AsyncQueues async = db().async().queues();
+        for (int round = 1; round <= 5; round++) {
+            Stream.of(plain.messagesMax(round), plain.bytesMax(round), plain.failuresMax(round))
+                    .map(async::define)
+                    .toList()
+                    .forEach(CompletableFuture::join);
+
+            QueueSpec found = queues().details(plain.name()).info().spec();
+            assertThat(found).isEqualTo(found.messagesMax(round).bytesMax(round).failuresMax(round));
+        }
     }
 
     @Test

@@ -2,6 +2,8 @@ package io.ratiskv.server.apply;
 
 import io.ratiskv.protocol.ConsumerRequest;
 import io.ratiskv.protocol.ConsumerResponse;
+import io.ratiskv.protocol.Error;
+import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.QueueRequest;
 import io.ratiskv.protocol.QueueResponse;
 import io.ratiskv.protocol.QueueSpec;
@@ -164,7 +166,12 @@ final class QueueCommands {
     QueueResponse queue(QueueRequest request, long owner, RollingHash hash) {
         QueueResponse.Builder response = QueueResponse.newBuilder();
         switch (request.getChangeCase()) {
-            case DEFINE -> response.setCreated(define(request.getDefine(), request.getIfAbsent()));
+            case DEFINE -> {
+                if (request.hasExpected()) {
+                    requireSettings(request.getDefine().getName(), request.getExpected());
+                }
+                response.setCreated(define(request.getDefine(), request.getIfAbsent()));
+            }
             case PAUSE -> queues.pause(request.getPause(), true);
             case RESUME -> queues.pause(request.getResume(), false);
             case PURGE -> moved(queues.purge(request.getPurge(), request.getFirstId(), request.getLastId()), response);
@@ -220,6 +227,16 @@ final class QueueCommands {
 
     private static void moved(QueueTable.Moved moved, QueueResponse.Builder response) {
         response.setMessages(moved.messages()).setNextId(moved.nextId());
+    }
+
+    private void requireSettings(String queue, QueueSpec expected) {
+        QueueSettings known = queues.view().routes().settingsOf(queue);
+        if (known == null || !QueueMessages.spec(known).equals(expected)) {
+            throw new Rejection(Error.newBuilder()
+                    .setCode(ErrorCode.CONFLICT)
+                    .setMessage("the settings of queue " + queue + " have changed since they were read")
+                    .build());
+        }
     }
 
     private boolean define(QueueSpec spec, boolean ifAbsent) {

@@ -44,7 +44,7 @@ final class QueueMessages {
                 .build();
     }
 
-    private static QueueSpec spec(QueueSettings settings) {
+    static QueueSpec spec(QueueSettings settings) {
         QueueSpec.Builder spec = QueueSpec.newBuilder()
                 .setName(settings.name())
                 .setLease(settings.lease())

@@ -23,6 +23,7 @@ import io.ratiskv.server.access.AccessTable;
 import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.access.Visibility;
+import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.queue.BindingOwner;
 import io.ratiskv.server.queue.DroppedMessages;
 import io.ratiskv.server.queue.MessageInfo;
@@ -44,6 +45,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.locks.Lock;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -68,8 +70,10 @@ public final class QueueQueries {
     private final RocksStore store;
     private final Lock writer;
     private final LongSupplier logTime;
+    private final IntSupplier storeFormat;
 
-    QueueQueries(Tables tables, RocksStore store, Lock writer, LongSupplier logTime) {
+    QueueQueries(Tables tables, RocksStore store, Lock writer, LongSupplier logTime, IntSupplier storeFormat) {
+        this.storeFormat = storeFormat;
         this.queues = tables.queues().view();
         this.access = tables.access();
         this.store = store;
@@ -191,8 +195,9 @@ public final class QueueQueries {
         String name = request.getQueue();
         return underLock(() -> queues.find(name).map(queue -> {
             long now = now(nowMillis);
-            QueueStatusResponse.Builder response =
-                    QueueStatusResponse.newBuilder().setStatus(statusOf(queue, now));
+            QueueStatusResponse.Builder response = QueueStatusResponse.newBuilder()
+                    .setStatus(statusOf(queue, now))
+                    .setComparesSettings(storeFormat.getAsInt() >= LogFormat.WORK_BUDGET);
             queues.consumers(name, PAGE_MAX)
                     .forEach(consumer -> response.addConsumers(QueueMessages.consumer(consumer, now)));
             queues.stuckGroups(name, HELD_GROUPS_MAX)

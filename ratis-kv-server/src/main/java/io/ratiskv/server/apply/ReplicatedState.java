@@ -92,7 +92,7 @@ public final class ReplicatedState implements AutoCloseable {
         this.histories = tables.histories();
         this.applier = new CommandApplier(tables, format::newest);
         this.leaseAnswers = new LeaseQueries(tables, mvcc, writer, this::logTimeMillis);
-        this.queueAnswers = new QueueQueries(tables, store, writer, this::logTimeMillis);
+        this.queueAnswers = new QueueQueries(tables, store, writer, this::logTimeMillis, format::newest);
         this.accessAnswers = new AccessQueries(tables, writer);
         this.quotaAnswers = new QuotaQueries(tables);
         this.notifications = new Notifications(tables);
