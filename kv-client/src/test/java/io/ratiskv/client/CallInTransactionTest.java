@@ -19,6 +19,8 @@ import io.ratiskv.client.recipes.ServiceRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -121,5 +123,29 @@ class CallInTransactionTest {
                 }
             });
         }
+    }
+
+    @Test
+    void another_task_that_a_pool_runs_while_the_function_joins_a_future_is_not_refused() throws Exception {
+        try (ForkJoinPool pool = new ForkJoinPool(
+                1,
+                ForkJoinPool.defaultForkJoinWorkerThreadFactory,
+                null,
+                false,
+                0,
+                1,
+                0,
+                _ -> true,
+                1,
+                TimeUnit.MINUTES)) {
+            pool.submit(() -> {
+                        CompletableFuture<?> sibling =
+                                CompletableFuture.supplyAsync(() -> db.put("sibling", "1"), pool);
+                        db.transactWithoutResult(tx -> tx.put("joined", String.valueOf(sibling.join() != null)));
+                    })
+                    .get(30, TimeUnit.SECONDS);
+        }
+
+        assertThat(db.get("sibling")).isPresent();
     }
 }

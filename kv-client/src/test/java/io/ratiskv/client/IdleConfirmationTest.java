@@ -41,6 +41,20 @@ class IdleConfirmationTest extends SessionFixture {
     }
 
     @Test
+    void the_stored_response_to_a_second_confirmation_is_not_taken_for_lost_writes() {
+        member.announce(HistoryFixture.history("aaaa"));
+        try (KvClient db = stepped(untimed(member), time)) {
+            for (int round = 0; round < 2; round++) {
+                db.put(Put.of("large", new byte[LARGE]).returningPrevious());
+                idle(db);
+            }
+
+            assertThat(confirmations()).isEqualTo(2);
+            assertThat(db.get("large")).isPresent();
+        }
+    }
+
+    @Test
     void a_client_sends_no_confirmation_for_small_responses_or_those_that_a_write_has_confirmed() {
         try (KvClient db = stepped(untimed(member), time)) {
             db.putIfAbsent("large", "new");

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The environment of a run: standard streams, variables and working directory. Text is always UTF-8, regardless of the
@@ -45,7 +46,11 @@ public record Console(
     /** Returns whether standard output is a pipe or a socket, which accepts data that its reader may never use. */
     public boolean outIsPipe() {
         // Not every launcher reports a terminal.
-        return out instanceof StandardOutput real && !real.isFile() && !outIsTerminal && System.console() == null;
+        boolean isTerminal = outIsTerminal
+                || Optional.ofNullable(System.console())
+                        .filter(java.io.Console::isTerminal)
+                        .isPresent();
+        return out instanceof StandardOutput real && !real.isFile() && !isTerminal;
     }
 
     /** Forces standard output to the disk, and returns false if that fails or it is not a regular file. */

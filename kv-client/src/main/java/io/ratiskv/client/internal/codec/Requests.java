@@ -205,14 +205,17 @@ public final class Requests {
 
     /**
      * Returns whether the revision of the response is at least that of the store when the request was first sent. An
-     * idempotency key can bring the response to an earlier request.
+     * idempotency key can bring the response to an earlier request, and so can the empty transactions that confirm
+     * responses, because they share a sequence number.
      */
     public static boolean getsNewestRevision(Request request) {
         return switch (request.getBodyCase()) {
             case RANGE ->
                 request.getRange().getConsistency() == io.ratiskv.protocol.Consistency.LINEARIZABLE
                         && request.getRange().getRevision() == 0;
-            case TXN -> request.getTxn().getIdempotencyKey().isEmpty();
+            case TXN ->
+                request.getTxn().getIdempotencyKey().isEmpty()
+                        && request.getTxn().getSerializedSize() > 0;
             case PUT, DELETE_RANGE, COMMIT -> true;
             default -> false;
         };

@@ -10,7 +10,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a read-only transaction from returning a key that had expired before it began. Its snapshot can contain such
+ * Keeps a transaction from succeeding with a key that had expired before it began. Its snapshot can contain such
  * keys while the members delete a backlog, and only its first read waits for that. The client's clock selects what to
  * check, and a linearizable read decides. Thread-safe.
  */
@@ -24,7 +24,6 @@ final class OverdueKeys {
     private @Nullable KeyValue last;
 
     private Instant lastExpiry = Instant.MIN;
-    private boolean isChecked;
 
     synchronized void note(List<RangeResult> results) {
         for (RangeResult result : results) {
@@ -38,18 +37,19 @@ final class OverdueKeys {
         }
     }
 
-    /** Throws a conflict, at most once, if a key that seemed to have expired is gone. */
+    /** Throws a conflict if a key that seemed to have expired is gone. Then starts afresh, for the next attempt. */
     void requireNone(Function<Range, RangeResult> newest) {
         KeyValue seen;
         synchronized (this) {
-            seen = isChecked ? null : last;
-            isChecked = true;
+            seen = last;
+            last = null;
+            lastExpiry = Instant.MIN;
         }
         if (seen == null) {
             return;
         }
         RangeResult now = newest.apply(Range.key(seen.key()).withKeysOnly());
-        if (now.entries().stream().noneMatch(entry -> entry.modRevision() == seen.modRevision())) {
+        if (now.entries().stream().noneMatch(entry -> entry.createRevision() == seen.createRevision())) {
             throw new ConflictException("'" + seen.key() + "' has expired", seen.key(), now.revision(), null);
         }
     }

@@ -170,10 +170,10 @@ public final class TransactionRunner<T extends @Nullable Object> {
 
     private long commit(BufferedTransaction tx, long history) {
         Optional<Commit> commit = tx.commit();
+        overdue.requireNone(range -> new BatchRead(cluster, remaining(history), List.of(range), List.of())
+                .await()
+                .getFirst());
         if (commit.isEmpty()) {
-            overdue.requireNone(range -> new BatchRead(cluster, remaining(history), List.of(range), List.of())
-                    .await()
-                    .getFirst());
             return tx.snapshotRevision().orElse(0);
         }
         if (endNanos - clock.getAsLong() <= 0) {

@@ -36,7 +36,7 @@ public final class TransactionThread {
 
     /** Is called on the caller's thread, before each write, read of keys and transaction. */
     public static void refuseInside(Object client) {
-        if (clients().contains(client)) {
+        if (clients().contains(client) && !isOtherTask()) {
             throw new IllegalStateException("the call is refused and has changed nothing, because the function of a"
                     + " transaction has made it on the client: a read would detect no conflict, and a write would"
                     + " survive a rollback and repeat in each attempt. Use the function's Transaction, as in tx.get,"
@@ -56,12 +56,19 @@ public final class TransactionThread {
         return refusal;
     }
 
+    /** While a body joins a future on a worker of a fork-join pool, that thread runs other tasks on the same stack. */
+    private static boolean isOtherTask() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.takeWhile(frame -> !frame.getClassName().startsWith(ScopedValue.class.getName()))
+                        .anyMatch(frame -> frame.getMethodName().equals("helpAsyncBlocker")));
+    }
+
     private static List<Object> clients() {
         return CLIENTS.orElse(List.of());
     }
 
     private static <T extends @Nullable Object> T with(List<Object> clients, Supplier<T> work) {
-        return clients.equals(clients())
+        return clients.isEmpty() && !isInside()
                 ? work.get()
                 : ScopedValue.where(CLIENTS, clients).call(work::get);
     }

@@ -38,7 +38,8 @@ final class TurnQueues {
     private void createIfMissing(String queue) {
         if (db.queues().find(queue).isEmpty()) {
             // A turn that has become a dead letter is replaced, and must not block its replacement.
-            QueueSpec spec = QueueSpec.of(queue).failuresMax(Names.QUEUE_FAILURES_MAX).holdingGroups(false);
+            QueueSpec spec =
+                    QueueSpec.of(queue).failuresMax(Names.QUEUE_FAILURES_MAX).holdingGroups(false);
             TransactionThread.outside(() -> db.queues().declare(spec));
         }
         known.add(queue);

@@ -32,10 +32,14 @@ public final class Watches {
     public WatchCall open(Watch asked, CallOptions options, Runnable ready) {
         Watch watch = asked.minRevision(Math.max(asked.minRevision(), options.minRevision()));
         WatchMessages.check(watch);
+        boolean isAwaited = watch.fromRevision() <= 0 && !watch.snapshot() && !watch.startsInBackground();
+        if (isAwaited && !options.mayWait()) {
+            watch = watch.preferringLeader(); // The client's writes wait for it, and must not depend on a follower.
+        }
         WatchBuffer call = new WatchBuffer(ready, network.thread());
         ResumingWatch resuming = new ResumingWatch(network, deadline, watch, events, incomplete, call, live::remove);
         call.start(resuming);
-        if (watch.fromRevision() > 0 || watch.snapshot() || watch.startsInBackground()) {
+        if (!isAwaited) {
             call.started().complete(true);
         }
         try {
