@@ -36,7 +36,7 @@ public final class TargetRecord {
     private TargetRecord(ArchivedCluster cluster, String kind, String location) {
         // Links are not resolved, because their targets can be missing too.
         String normal = location.contains("://")
-                ? location
+                ? location.replaceFirst("/+$", "")
                 : Path.of(location).normalize().toString();
         this.cluster = cluster;
         this.prefix = kind + HexFormat.of().formatHex(Sha256.of(normal), 0, DIGEST_BYTES) + "-";

@@ -373,6 +373,16 @@ final class ArchiveHealthTest {
     }
 
     @Test
+    void a_trailing_slash_does_not_make_a_lost_archive_a_new_location() throws Exception {
+        target.location = "s3://b/shop";
+        archive(1);
+        target.objects.clear();
+        target.location = "s3://b/shop/";
+
+        assertThatIOException().isThrownBy(() -> archive(1)).withMessageContaining("has archived to it before");
+    }
+
+    @Test
     void an_empty_target_is_refused_while_the_cluster_has_an_archive_of_unknown_location() throws Exception {
         cluster.recordsTargets = false;
         archive(1);
@@ -380,7 +390,13 @@ final class ArchiveHealthTest {
 
         assertThatIOException().isThrownBy(() -> archive(1)).withMessageContaining("location it does not know");
         cluster.recordsTargets = true;
+        target.location = "elsewhere";
         assertThatIOException().isThrownBy(() -> archive(1)).withMessageContaining("location it does not know");
+
+        creation = Creation.ALLOWED;
+        archive(1);
+        creation = Creation.AT_FIRST_START;
+        assertThat(archive(1).isRestorable()).isTrue();
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 /** Keeps an archive in memory, and can fail like a network. */
 final class MemoryTarget implements ArchiveTarget {
     final NavigableMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
+    String location = "memory";
     boolean overwrites;
     /** Runs before and after every change; it may throw, or do what another process does meanwhile. */
     volatile Hook hook = name -> {};
@@ -56,7 +57,7 @@ final class MemoryTarget implements ArchiveTarget {
 
     @Override
     public String location() {
-        return "memory";
+        return location;
     }
 
     @Override
