@@ -1,5 +1,6 @@
 package io.ratiskv.cli.local;
 
+import io.ratiskv.protocol.platform.FileTrees;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -37,7 +38,8 @@ public final class LocalMember extends LocalProcess {
     @Override
     ProcessHandle start(List<String> command) {
         try {
-            Files.createDirectories(data());
+            Files.createDirectories(directory);
+            Files.createDirectories(data(), FileTrees.ownerOnly(data()));
         } catch (IOException e) {
             throw new LocalClusterException("cannot start " + name() + ": " + e.getMessage(), e);
         }

@@ -13,6 +13,7 @@ import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,16 @@ final class LocalMemberTest {
         assertThat(second.hasRefusedItsSettings()).isFalse();
         assertThat(second.lastLogLines(10)).containsExactly("the disk is full");
         assertThat(new LocalMember(PLACE, directory).lastLogLines(10)).hasSize(2);
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void a_new_data_directory_is_for_its_owner_only() throws IOException {
+        LocalMember member = new LocalMember(PLACE, directory.resolve("n1"));
+        Processes.awaitExit(member.start(List.of("/bin/sh", "-c", "exit 0")), TIMEOUT);
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(member.data())))
+                .isEqualTo("rwx------");
     }
 
     @Test
