@@ -9,16 +9,22 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps other users of the machine out of a data directory. The access of its group and the setgid bit stay, because
  * Kubernetes' {@code fsGroup} depends on them. Thread-safe.
  */
 final class DirectoryPrivacy {
+    private static final Logger LOG = LoggerFactory.getLogger(DirectoryPrivacy.class);
     private static final String MODE = "unix:mode";
     private static final int PERMISSIONS = 07777;
     private static final int OTHERS = 0007;
+    private static final int OTHERS_SEARCH = 0001;
+    private static final int SETGID = 02000;
 
     private DirectoryPrivacy() {}
 
@@ -40,24 +46,53 @@ final class DirectoryPrivacy {
      */
     static void enforceBelow(Path root) throws IOException {
         umask(umask(0077) | OTHERS);
-        try (Stream<Path> entries = Files.list(root)) {
-            for (Path entry : entries.toList()) {
-                String name = entry.getFileName().toString();
+        protectEntries(root, DirectoryPrivacy::excludeOthers);
+    }
+
+    /** Removes the access of other users from one file. */
+    interface Chmod {
+        void excludeOthers(Path path) throws IOException;
+    }
+
+    static void protectEntries(Path root, Chmod chmod) throws IOException {
+        List<Path> entries;
+        try (Stream<Path> listed = Files.list(root)) {
+            entries = listed.toList();
+        }
+        for (Path entry : entries) {
+            String name = entry.getFileName().toString();
+            try {
                 // The others belong to the file system.
                 if (!name.equals("lost+found") && !name.startsWith(".")) {
-                    excludeOthers(entry);
+                    chmod.excludeOthers(entry);
                 }
+            } catch (FileSystemException e) {
+                reportOpen(root, e);
             }
-        } catch (FileSystemException e) {
-            throw new IOException(
-                    "every user of this machine can read " + e.getFile() + ", and this process cannot change that ("
-                            + FileErrors.reason(e) + "). As its owner, run: chmod o= " + root,
-                    e);
         }
     }
 
-    private static void excludeOthers(Path path) throws IOException {
-        int mode = (Integer) Files.getAttribute(path, MODE) & PERMISSIONS;
+    private static void reportOpen(Path root, FileSystemException e) throws IOException {
+        for (Path above = root.toRealPath(); above != null; above = above.getParent()) {
+            if ((modeOf(above) & OTHERS_SEARCH) == 0) {
+                return;
+            }
+        }
+        String problem = "other users can read " + e.getFile() + ", and this process cannot change that ("
+                + FileErrors.reason(e) + "). As its owner, run: chmod o= " + root;
+        if ((modeOf(root) & SETGID) == 0) {
+            throw new IOException(problem, e);
+        }
+        // The mark of fsGroup. A pod whose user id has changed cannot run chmod, nor see the directories of its node.
+        LOG.warn("Unless this is the volume of a pod, {}", problem);
+    }
+
+    private static int modeOf(Path path) throws IOException {
+        return (Integer) Files.getAttribute(path, MODE) & PERMISSIONS;
+    }
+
+    static void excludeOthers(Path path) throws IOException {
+        int mode = modeOf(path);
         if ((mode & OTHERS) != 0) {
             Files.setAttribute(path, MODE, mode & ~OTHERS);
         }

@@ -2,11 +2,14 @@ package io.ratiskv.server.raft.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.ratiskv.protocol.platform.FileTrees;
 import io.ratiskv.server.consensus.MemberId;
 import io.ratiskv.testing.Jvms;
 import io.ratiskv.testing.Timeouts;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +19,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DataDirectoryTest {
@@ -204,6 +208,40 @@ class DataDirectoryTest {
         assertThat(process.waitFor(Timeouts.TIMEOUT)).isTrue();
         assertThat(modeOf(root.resolve("raft"))).isEqualTo("750");
         assertThat(modeOf(root.resolve("store"))).endsWith("0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"755, 775, true", "755, 2775, false", "750, 775, false"})
+    @EnabledOnOs(OS.LINUX)
+    void open_entries_of_a_former_user_are_refused_except_on_a_pods_volume_or_below_a_private_directory(
+            String parentMode, String mode, boolean isRefused) throws IOException {
+        // The directories above JUnit's may be private.
+        Path parent = Files.createTempDirectory(Path.of("/tmp"), "privacy");
+        try {
+            Path volume = Files.createDirectories(parent.resolve("mount/volume"));
+            Path foreign = Files.createDirectory(volume.resolve("raft"));
+            Path own = Files.createDirectory(volume.resolve("store"));
+            for (Path open : List.of(volume.getParent(), volume, foreign, own)) {
+                Files.setAttribute(open, "unix:mode", Integer.parseInt(mode, 8));
+            }
+            Files.setAttribute(parent, "unix:mode", Integer.parseInt(parentMode, 8));
+
+            Throwable refusal = catchThrowable(() -> DirectoryPrivacy.protectEntries(volume, entry -> {
+                if (entry.equals(foreign)) {
+                    throw new FileSystemException(entry.toString(), null, "Operation not permitted");
+                }
+                DirectoryPrivacy.excludeOthers(entry);
+            }));
+
+            if (isRefused) {
+                assertThat(refusal).hasMessageContaining("chmod o= " + volume);
+            } else {
+                assertThat(refusal).isNull();
+                assertThat(modeOf(own)).endsWith("770");
+            }
+        } finally {
+            FileTrees.delete(parent);
+        }
     }
 
     /** A process of its own, because it changes the umask. */
