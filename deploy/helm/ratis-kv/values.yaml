@@ -160,7 +160,7 @@ backup:
   enabled: false
   schedule: "7 * * * *"
   keep: 24
-  # At least (keep + 2) times storage.quota.
+  # At least (keep + 2) times storage.quota. A rebuild or a paused restore adds up to keep / 2 backups.
   size: 208Gi
   # Prefer a storage class that fails independently of the members' volumes.
   className: ""

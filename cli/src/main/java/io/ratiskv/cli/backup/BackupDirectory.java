@@ -43,6 +43,9 @@ public final class BackupDirectory implements Closeable {
     private static final String UNPACKED = "ratis-kv-next.unpacked";
     private static final String LOCK = "ratis-kv.lock";
 
+    /** Appended to the history id of backups with writes that the cluster has lost, so that they are never pruned. */
+    private static final String LOST = "_lost";
+
     private final Path path;
     private @Nullable FileChannel locked;
 
@@ -116,12 +119,10 @@ public final class BackupDirectory implements Closeable {
         return path;
     }
 
-    /** Returns whether the directory exists, and has a backup whose name shows the source's current history. */
+    /** Returns whether the directory exists, and has a backup of the source's current history. */
     public boolean hasBackupOf(Source source) throws IOException {
         return Files.isDirectory(path)
-                && ofCluster(nameOf(source.clusterId())).stream()
-                        .anyMatch(
-                                kept -> kept.historyId().equals(source.history().id()));
+                && ofCluster(nameOf(source.clusterId())).stream().anyMatch(kept -> isOf(kept, source));
     }
 
     /** Returns the file of the backup in progress. The name is fixed so that an interrupted backup can be resumed. */
@@ -160,7 +161,7 @@ public final class BackupDirectory implements Closeable {
      * Renames the verified draft to its final name.
      *
      * @throws IOException if the cluster is behind a backup of its own history. It then runs on old copies of its
-     *     disks, and its backups would displace the only copies of the later writes
+     *     disks. The later backups are renamed, because they are the only copies of the lost writes
      */
     public Path accept(Backup backup, Source source) throws IOException {
         return rename(backup, source, fileOf(backup, source));
@@ -172,14 +173,20 @@ public final class BackupDirectory implements Closeable {
     }
 
     private Path rename(Backup backup, Source source, Path target) throws IOException {
+        List<Path> later = new ArrayList<>();
         for (Stored kept : ofCluster(nameOf(backup.clusterId()))) {
-            if (kept.revision() > backup.revision()
-                    && historyOf(kept, source).equals(source.history().id())) {
-                Files.delete(draft());
-                throw new IOException("the cluster " + backup.clusterId() + " is at revision " + backup.revision()
-                        + ", which is behind its backup " + kept.file() + ", so it has lost data;"
-                        + " restore that backup, or move the later backups to another directory");
+            if (kept.revision() > backup.revision() && isOf(kept, source)) {
+                Path preserved = path.resolve("ratis-kv-" + kept.cluster() + "-" + kept.time() + "-r" + kept.revision()
+                        + "-h" + source.history().id() + LOST + "." + kept.suffix());
+                later.add(Files.move(kept.file(), preserved, StandardCopyOption.ATOMIC_MOVE));
             }
+        }
+        if (!later.isEmpty()) {
+            Platform.CURRENT.syncDirectory(path);
+            Files.delete(draft());
+            throw new IOException("the cluster " + backup.clusterId() + " is at revision " + backup.revision()
+                    + ", which is behind its backup " + later.getFirst() + ", so it has lost data;"
+                    + " restore that backup, or move the later backups to another directory");
         }
         Files.move(draft(), target, StandardCopyOption.ATOMIC_MOVE);
         // Make the rename durable before older backups are deleted.
@@ -197,11 +204,11 @@ public final class BackupDirectory implements Closeable {
     }
 
     /**
-     * Deletes the oldest backups of the current history beyond {@code keep}, among those with the suffix of
-     * {@code good}. Call this only right after saving {@code good}, which is kept regardless of timestamps.
+     * Deletes the oldest backups beyond {@code keep}, among those with the suffix of {@code good}. Call this only right
+     * after saving {@code good}, which is kept regardless of timestamps.
      *
-     * <p>Only a later backup of the same history makes a backup dispensable, so the newest of a former history always
-     * stays. Its others fill the places that the current history does not need yet, and each call deletes at most one.
+     * <p>Backups of another history are retained, except that those from before an accepted restore give way, down to
+     * the newest. Retained backups count against {@code keep}, but the current history has at least half of it.
      *
      * @param keep at least 1
      * @return the deleted files
@@ -213,35 +220,54 @@ public final class BackupDirectory implements Closeable {
         Stored latest = Stored.of(good).orElseThrow();
         List<Stored> all = list();
         Set<String> ended = endedClusters(all, source);
-        List<Path> deleted = new ArrayList<>();
-        List<Path> dispensable = new ArrayList<>();
+        List<Stored> counted = all.stream()
+                .filter(backup -> !backup.equals(latest) && backup.suffix().equals(latest.suffix()))
+                .filter(backup -> backup.cluster().equals(latest.cluster()) || ended.contains(backup.cluster()))
+                .toList();
+        List<Path> current = new ArrayList<>(List.of(good));
+        List<Path> superseded = new ArrayList<>();
         Set<List<String>> formerHistories = new HashSet<>();
-        int kept = 1;
-        for (Stored backup : all) {
-            boolean hasSameName = backup.cluster().equals(latest.cluster());
-            if (backup.equals(latest)
-                    || !backup.suffix().equals(latest.suffix())
-                    || !(hasSameName || ended.contains(backup.cluster()))) {
-                continue;
-            }
+        boolean ranOnRelease08 =
+                counted.stream().anyMatch(kept -> kept.historyId().isEmpty() && isOf(kept, source));
+        int free = keep;
+        for (Stored backup : counted) {
             String history = historyOf(backup, source);
-            if (!hasSameName || !history.equals(source.history().id())) {
-                if (!formerHistories.add(List.of(backup.cluster(), history))) {
-                    dispensable.add(backup.file());
-                }
-            } else if (kept < keep) {
-                kept++;
+            if (backup.cluster().equals(latest.cluster())
+                    && history.equals(source.history().id())) {
+                current.add(backup.file());
+            } else if (formerHistories.add(List.of(backup.cluster(), history))
+                    || !isSuperseded(backup, source.history(), ranOnRelease08)) {
+                free--;
             } else {
-                deleted.add(backup.file());
+                superseded.add(backup.file());
             }
         }
-        if (kept + dispensable.size() > keep) {
-            deleted.add(dispensable.getLast());
-        }
+        List<Path> deleted = Stream.concat(
+                        current.stream().skip(Math.max(free, Math.ceilDiv(keep, 2))),
+                        superseded.stream().skip(Math.max(0, (long) free - current.size())))
+                .toList();
         for (Path backup : deleted) {
             Files.delete(backup);
         }
         return deleted;
+    }
+
+    /**
+     * Returns whether the history descends from that of the backup, and its restore is accepted. A name without a
+     * history also qualifies if release 0.8 has backed up the current history here: its member has then been replaced.
+     */
+    private static boolean isSuperseded(Stored backup, History history, boolean ranOnRelease08) {
+        boolean isUnnamed = backup.historyId().isEmpty();
+        boolean isAncestor = history.gaps().stream()
+                .anyMatch(gap -> nameOf(gap.clusterId()).equals(backup.cluster())
+                        && (isUnnamed || gap.historyId().equals(backup.historyId())));
+        return history.acceptance() == History.Acceptance.ACCEPTED && (isAncestor || (isUnnamed && ranOnRelease08));
+    }
+
+    /** Returns whether the backup was taken of the source's current history, even if that has lost its writes since. */
+    private static boolean isOf(Stored backup, Source source) {
+        String id = source.history().id();
+        return backup.historyId().equals(id + LOST) || historyOf(backup, source).equals(id);
     }
 
     /** The clusters from which the source was restored, except those that have been backed up since. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ratiskv.cli.backup.BackupDirectory.Source;
 import io.ratiskv.client.Backup;
 import io.ratiskv.client.History;
+import io.ratiskv.client.History.Acceptance;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -20,6 +21,8 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which backups are retained. */
 class BackupDirectoryTest {
@@ -51,43 +54,92 @@ class BackupDirectoryTest {
     }
 
     @Test
-    void a_rebuilt_cluster_displaces_all_backups_of_the_lost_one_but_its_newest() throws IOException {
-        schedule(SHOP, 1, 3, 100);
+    void a_rebuilt_cluster_deletes_no_backup_of_the_lost_one_and_keeps_half_of_its_own() throws IOException {
+        savedByRelease08(1, "lost");
+        savedByRelease08(2, "lost");
+        schedule(SHOP, 3, 4, 100);
         Source rebuilt = source("shop", "bb");
         assertThat(new BackupDirectory(directory).hasBackupOf(rebuilt)).isFalse();
 
-        schedule(rebuilt, 4, 5, 0);
-        assertThat(seconds()).containsExactly(2, 3, 4, 5);
-        schedule(rebuilt, 6, 9, 1000);
-        assertThat(seconds()).containsExactly(3, 7, 8, 9);
+        schedule(rebuilt, 5, 6, 0);
+        schedule(rebuilt, 7, 9, 1000);
+
+        assertThat(seconds()).containsExactly(1, 2, 3, 4, 8, 9);
     }
 
     @Test
-    void backups_without_a_history_are_pruned_if_a_later_one_is_known_to_have_the_same() throws IOException {
-        savedByRelease08(1, "lost");
-        savedByRelease08(2, "lost");
-        savedByRelease08(3, "replaced");
+    void backups_without_a_history_are_pruned_except_the_newest_of_each_former_disk() throws IOException {
+        savedByRelease08(1, "replaced");
+        savedByRelease08(2, "replaced");
+        savedByRelease08(3, "current");
         savedByRelease08(4, "current");
-        savedByRelease08(5, "current");
         Files.writeString(directory.resolve("ratis-kv-shop-19700101T000000Z-r0.backup"), "unreadable");
 
-        schedule(SHOP, 6, 9, 0);
+        schedule(SHOP, 5, 9, 0);
 
-        assertThat(seconds()).containsExactly(0, 2, 3, 7, 8, 9);
+        assertThat(seconds()).containsExactly(0, 2, 8, 9);
     }
 
     @Test
-    void the_backups_of_the_cluster_before_a_restore_give_way_unless_it_still_runs() throws IOException {
-        schedule(SHOP, 1, 3, 0);
-        History.Gap gap = new History.Gap("aa", "shop", 2, Optional.empty(), Optional.of(Instant.ofEpochSecond(4)), 0);
-        Source restored = source("shop-2", "bb", gap);
+    void a_backup_without_a_history_shows_that_the_directory_is_mounted_if_its_disk_is_current() throws IOException {
+        savedByRelease08(1, "lost");
+        assertThat(new BackupDirectory(directory).hasBackupOf(SHOP)).isFalse();
+        savedByRelease08(2, "current");
+        assertThat(new BackupDirectory(directory).hasBackupOf(SHOP)).isTrue();
+    }
 
-        schedule(restored, 5, 6, 0);
-        assertThat(seconds()).containsExactly(2, 3, 5, 6);
+    @ParameterizedTest
+    @CsvSource({"shop, PAUSED, false", "shop-2, PAUSED, false", "shop, PENDING, true", "shop-2, PAUSED, true"})
+    void the_backups_from_before_a_restore_give_way_once_it_is_accepted(
+            String name, Acceptance waiting, boolean isOfRelease08) throws IOException {
+        for (int second = 1; second <= 3; second++) {
+            if (isOfRelease08) {
+                savedByRelease08(second, "lost");
+            } else {
+                schedule(SHOP, second, second, 0);
+            }
+        }
 
-        schedule(SHOP, 7, 7, 0);
-        schedule(restored, 8, 9, 0);
-        assertThat(seconds()).containsExactly(2, 3, 6, 7, 8, 9);
+        schedule(restored(name, waiting), 5, 7, 0);
+        assertThat(seconds()).containsExactly(1, 2, 3, 6, 7);
+
+        schedule(restored(name, Acceptance.ACCEPTED), 8, 9, 0);
+        assertThat(seconds()).as("the former history's newest counts as kept").containsExactly(3, 8, 9);
+    }
+
+    @Test
+    void a_restored_cluster_leaves_the_backups_of_its_origin_if_that_still_runs() throws IOException {
+        schedule(SHOP, 3, 5, 0);
+
+        schedule(restored("shop-2", Acceptance.ACCEPTED), 6, 9, 0);
+
+        assertThat(seconds()).containsExactly(3, 4, 5, 7, 8, 9);
+    }
+
+    @Test
+    void an_accepted_restore_leaves_the_backups_of_a_history_from_which_it_does_not_descend() throws IOException {
+        schedule(source("shop", "cc"), 1, 3, 0);
+
+        schedule(restored("shop", Acceptance.ACCEPTED), 5, 9, 0);
+
+        assertThat(seconds()).containsExactly(1, 2, 3, 8, 9);
+    }
+
+    @Test
+    void backups_with_writes_that_the_cluster_has_lost_stay_after_its_revision_has_passed_them() throws IOException {
+        savedByRelease08(2, "current");
+        schedule(SHOP, 3, 3, 100);
+        BackupDirectory backups = new BackupDirectory(directory);
+
+        for (int attempt = 0; attempt < 3; attempt++) {
+            assertThatThrownBy(() -> accepted(backups, "shop", 4, 1))
+                    .hasMessageContaining("behind its backup")
+                    .hasMessageContaining("-r103-haa_lost.backup");
+            assertThat(backups.hasBackupOf(SHOP)).isTrue();
+        }
+        schedule(SHOP, 5, 9, 1000);
+
+        assertThat(seconds()).containsExactly(2, 3, 8, 9);
     }
 
     @Test
@@ -128,7 +180,7 @@ class BackupDirectoryTest {
         accepted(backups, "shop", 1, 500);
 
         assertThatThrownBy(() -> accepted(backups, "shop", 2, 499)).hasMessageContaining("behind its backup");
-        assertThat(names()).containsExactly("ratis-kv-shop-19700101T000001Z-r500-haa.backup");
+        assertThat(names()).containsExactly("ratis-kv-shop-19700101T000001Z-r500-haa_lost.backup");
     }
 
     @Test
@@ -205,9 +257,14 @@ class BackupDirectoryTest {
         Files.write(file, content.array());
     }
 
-    private static Source source(String cluster, String historyId, History.Gap... gaps) {
-        return new Source(
-                cluster, new History(historyId, List.of(gaps), false, History.Acceptance.ACCEPTED), Set.of("current"));
+    private static Source source(String cluster, String historyId) {
+        return new Source(cluster, new History(historyId, List.of(), false, Acceptance.ACCEPTED), Set.of("current"));
+    }
+
+    /** Restored from {@link #SHOP} at second 4. */
+    private static Source restored(String cluster, Acceptance acceptance) {
+        History.Gap gap = new History.Gap("aa", "shop", 2, Optional.empty(), Optional.of(Instant.ofEpochSecond(4)), 0);
+        return new Source(cluster, new History("bb", List.of(gap), false, acceptance), Set.of("current"));
     }
 
     /** The times of the backups. */

@@ -42,8 +42,9 @@ import picocli.CommandLine.Option;
             "Periodically saves a backup into a directory, verifies it, and then deletes the oldest"
                     + " backups beyond --keep. Never deletes the newest valid backup, or any verified one after"
                     + " a failure. Backups that are too new to verify are kept too, and counted separately.",
-            "It keeps the newest backup of each former cluster history. It refuses a directory that has lost this"
-                    + " cluster's backups, as when it is not mounted.",
+            "Backups of a former cluster history stay; after an accepted restore, only the newest. They take up to"
+                    + " half of --keep. It refuses a directory that has lost this cluster's backups, as when it is not"
+                    + " mounted.",
             "Runs until interrupted. With --once, saves one backup and exits, which suits cron and" + " Kubernetes."
         },
         footer = {
