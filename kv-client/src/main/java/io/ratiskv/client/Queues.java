@@ -15,7 +15,7 @@ import java.util.concurrent.Flow;
 public interface Queues {
     /**
      * Creates a queue and its dead-letter queue, or changes the stated settings of an existing queue. The others
-     * keep their values.
+     * keep their values. It can take two writes, so repeat it after an unknown outcome, instead of resolving that.
      *
      * @return whether the queue was created
      * @throws LimitReachedException if there are too many queues
@@ -24,7 +24,7 @@ public interface Queues {
 
     /**
      * Creates a queue if it does not exist, and never changes an existing one. Use this at application startup when
-     * operators manage the settings.
+     * operators manage the settings. Repeat it after an unknown outcome.
      *
      * @return whether the queue was created
      * @throws InvalidArgumentException if the queue exists without a stated protection: holding groups, keeping expired
@@ -151,7 +151,8 @@ public interface Queues {
      *
      * @return the message's id, which increases across all queues; 0 if it was sent to a topic and no binding matched
      * @throws QueueFullException if the queue is full
-     * @throws NoBindingException if the topic has no binding, or is defined to refuse a message that matches none
+     * @throws NoBindingException if the topic has no binding and is no broadcast to temporary queues, or is defined to
+     *     refuse a message that matches none
      * @throws DuplicateMessageException if the queue has already received a message with the same message id
      */
     long send(Message message);

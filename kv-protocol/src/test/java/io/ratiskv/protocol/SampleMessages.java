@@ -49,6 +49,8 @@ final class SampleMessages {
             "ArchiveChunk.archive_ids",
             "StatusRequest.brief",
             "TermRequest.padding",
+            "TermRequest.clock",
+            "TermResponse.wall_time_ms",
             "BackupClose.checked",
             "BackupClose.saved",
             "BackupOpen.will_check",

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeoutException;
 /**
  * Forwards messages between the queues of a cluster and RabbitMQ. Delivery is at least once, and message IDs identify
  * duplicates. Several bridges may run the same routes. The order within a group is preserved on outbound routes, and on
- * inbound routes while only one bridge runs. An outbound message that becomes a dead letter loses its place, unless its
- * queue holds groups.
+ * inbound routes while only one bridge runs. An outbound message that becomes a dead letter keeps its place if its
+ * queue holds groups, as is the default.
  *
  * <pre>{@code
  * ConnectionFactory broker = AmqpUri.parse("amqp://user:password@broker:5672");

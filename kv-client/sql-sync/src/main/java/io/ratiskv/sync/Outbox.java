@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * messages with the same destination and group, the first stays first if both belong to one transaction, or if it had
  * committed before the second was sent. So change the row that the message is about first: its lock orders the senders.
  * The messages of one transaction can arrive in several commits of the store. The queue delivers a group in that order,
- * but continues past a dead letter unless it holds groups.
+ * and by default holds it behind a dead letter.
  *
  * <p>The outbox {@linkplain OutboxTable#keepRelayed keeps relayed rows} for a day, and sends those again that a restore
  * of the store has lost. It holds the rows for a topic that has no binding at all, unless the topic is defined with

@@ -33,7 +33,6 @@ import io.ratiskv.server.queue.QueueRoutes;
 import io.ratiskv.server.queue.QueueView;
 import io.ratiskv.server.queue.StoredBody;
 import io.ratiskv.server.queue.StoredReason;
-import io.ratiskv.server.queue.Unrouted;
 import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreException;
 import java.util.ArrayList;
@@ -327,11 +326,7 @@ public final class QueueQueries {
     /** Returns the topics that have most recently discarded messages. */
     public List<Discards> discards() {
         return underLock(() -> queues.dropped().topics().stream()
-                .map(one -> new Discards(
-                        one.topic(),
-                        one.messages(),
-                        one.lastMillis(),
-                        queues.unroutedOf(one.topic()) == Unrouted.REPORT))
+                .map(one -> new Discards(one.topic(), one.messages(), one.lastMillis(), !queues.isDefined(one.topic())))
                 .toList());
     }
 

@@ -136,6 +136,11 @@ public final class QueueView {
         return topics.unroutedOf(topic);
     }
 
+    /** Whether its owner has chosen what happens to the messages that match no binding. */
+    public boolean isDefined(String topic) {
+        return topics.isDefined(topic);
+    }
+
     /** Returns the names of the topics with a definition after a name, in ascending order. */
     public List<String> definedTopicsAfter(String after, int limit) {
         return topics.definedAfter(after).stream().limit(limit).toList();

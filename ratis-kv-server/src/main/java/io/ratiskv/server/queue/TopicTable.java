@@ -146,6 +146,10 @@ final class TopicTable {
         return idleBroadcasts.contains(topic) ? Unrouted.DISCARD : definitions.getOrDefault(topic, Unrouted.REPORT);
     }
 
+    boolean isDefined(String topic) {
+        return definitions.containsKey(topic);
+    }
+
     /** The topics with a definition after a name, in order. */
     Collection<String> definedAfter(String name) {
         return definitions.tailMap(name, false).keySet();

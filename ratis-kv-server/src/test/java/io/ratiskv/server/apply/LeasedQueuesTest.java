@@ -85,6 +85,9 @@ class LeasedQueuesTest extends QueueScenario {
         assertThat(refusesBroadcasts()).isEqualTo(format < 9);
         reload();
         assertThat(refusesBroadcasts()).isEqualTo(format < 9);
+        assertThat(state.queues().discards())
+                .filteredOn(QueueQueries.Discards::isProblem)
+                .hasSize(format < 9 ? 0 : 1);
 
         run(define(spec("audit")), bind("audit"), deleteBoth("audit", true));
         assertThat(refusesBroadcasts()).isTrue();

@@ -9,6 +9,7 @@ import io.ratiskv.client.QueueDetails;
 import io.ratiskv.client.QueueInfo;
 import io.ratiskv.client.Queues;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,10 +33,15 @@ public final class GroupFindings {
                     .map(QueueInfo::name)
                     .collect(toSet());
             all.stream()
-                    .filter(queue -> queue.heldGroups() > 0
-                            && !empty.contains(queue.spec().deadLetterQueue()))
+                    .filter(queue -> queue.heldGroups() > 0)
+                    // A dead letter that has moved on still holds its group, but most others only wait for a retry.
+                    .sorted(Comparator.comparing(
+                            queue -> empty.contains(queue.spec().deadLetterQueue())))
                     .limit(QUEUES_MAX)
-                    .forEach(queue -> of(queues.details(queue.name())).ifPresent(found::add));
+                    .forEach(queue -> of(
+                                    queues.details(queue.name()),
+                                    !empty.contains(queue.spec().deadLetterQueue()))
+                            .ifPresent(found::add));
         } catch (KvException failure) {
             found.add(new Finding(
                     Severity.NOTE,
@@ -46,13 +52,14 @@ public final class GroupFindings {
         return found;
     }
 
-    private static Optional<Finding> of(QueueDetails queue) {
+    private static Optional<Finding> of(QueueDetails queue, boolean hasLetters) {
         List<String> groups = queue.heldGroups().stream()
                 .filter(group -> group.failedId() == 0)
                 .map(QueueDetails.HeldGroup::group)
                 .toList();
         // Members list only the first groups, which may all wait for a retry.
-        boolean mayHaveMore = queue.info().spec().holdsGroups()
+        boolean mayHaveMore = hasLetters
+                && queue.info().spec().holdsGroups()
                 && queue.info().heldGroups() > queue.heldGroups().size();
         if (groups.isEmpty() && !mayHaveMore) {
             return Optional.empty();

@@ -414,6 +414,7 @@ class HttpApiIT {
                         .at("/field"))
                 .isEqualTo("holdGroups");
         api.ok("PUT /v1/queues/a%2Fb", "{'failuresMax': 9}", KEY, "more-attempts");
+        api.ok("PUT /v1/queues/a%2Fb", "{'failuresMax': 0}");
         api.ok("PUT /v1/queues/a%2Fb", "{'failuresMax': 2}");
         api.ok("PUT /v1/queues/a%2Fb", "{'failuresMax': 9}", KEY, "more-attempts");
         assertThat(api.ok("GET /v1/queues/a%2Fb", "").json().get("settings")).isEqualTo(RestClient.json(settings));

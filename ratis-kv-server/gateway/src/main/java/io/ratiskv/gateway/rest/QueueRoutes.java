@@ -44,10 +44,10 @@ final class QueueRoutes {
         QueueSpec spec = json.has("deadLetterQueue")
                 ? json.checked("deadLetterQueue", () -> named.deadLetterQueue(json.text("deadLetterQueue")))
                 : named;
-        spec = json.has("messagesMax") ? spec.messagesMax(json.integer("messagesMax", 1, Integer.MAX_VALUE, 0)) : spec;
+        spec = json.has("messagesMax") ? spec.messagesMax(json.integer("messagesMax", 0, Integer.MAX_VALUE, 0)) : spec;
         spec = json.has("bytesMax") ? spec.bytesMax(json.int64("bytesMax")) : spec;
         spec = json.has("overflow") ? spec.overflow(json.choice("overflow", QueueSpec.Overflow.REFUSE)) : spec;
-        spec = json.has("failuresMax") ? spec.failuresMax(json.integer("failuresMax", 1, Integer.MAX_VALUE, 0)) : spec;
+        spec = json.has("failuresMax") ? spec.failuresMax(json.integer("failuresMax", 0, Integer.MAX_VALUE, 0)) : spec;
         spec = json.has("handlerTime") ? spec.handlerTime(json.seconds("handlerTime", Fields.TIME_MAX)) : spec;
         spec = json.has("dedupeTime") ? spec.dedupeTime(json.seconds("dedupeTime", DEDUPE_TIME_MAX)) : spec;
         spec = json.has("lease") ? spec.withLease(json.positive("lease")) : spec;

@@ -248,7 +248,7 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchBuffer.Source {
         KvException credentials = network.members().failures().refusedCredentials();
         if (permanentError != null && !outlasts(permanentError) && !awaitsToken(permanentError)) {
             refuse(permanentError);
-        } else if (full != null && (!refusedOtherwise || !call.started().isDone()) && !wasThere) {
+        } else if (full != null && !refusedOtherwise && !wasThere) {
             refuse(new LimitReachedException(Errors.sentence(full), full.getLimit(), null));
         } else if (credentials != null && outlasts(credentials) && (wasThere || permanentError != null)) {
             // An established watch also reports the refusal if some members are merely unreachable.
