@@ -255,9 +255,10 @@ public interface Kv {
      * is written. Nor is anything written if the body returns after the deadline, returns a future that has failed, or
      * is interrupted while it runs.
      *
-     * <p>The commit waits for a future that the body returns, and for all stages of the transaction's reads, on
-     * whichever executor they run. The body must make its calls through the {@link Transaction}, and bind a typed view
-     * with {@link TypedKv#in}. Recipes, a near cache and other clients can be used, but take no part.
+     * <p>The commit waits for a future that the body returns, and for the stages that are chained to the futures of
+     * its reads. Return or join any other future, such as the result of {@code allOf}: the transaction cannot see it.
+     * The body must make its calls through the {@link Transaction}, and bind a typed view with {@link TypedKv#in}. That
+     * is enforced except on your own executors. Recipes, a near cache and other clients can be used, but take no part.
      *
      * @throws IllegalStateException if the body reads keys, writes or starts a transaction through this client or one
      *     of its views; that call has no effect

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import io.ratiskv.client.internal.local.Fenced;
 import io.ratiskv.client.internal.local.LabeledBody;
 import io.ratiskv.client.internal.local.TypedWatch;
 import io.ratiskv.client.internal.local.ViewMapping;
@@ -55,8 +56,16 @@ public final class TypedKv<K, V> {
         return new TypedKv<>(kv, mapping.withTtl(ttl));
     }
 
-    /** Returns a view with the same codecs, prefix and time to live whose calls are part of a transaction. */
+    /**
+     * Returns a view with the same codecs, prefix and time to live whose calls are part of a transaction.
+     *
+     * @throws IllegalStateException if this view has a fencing token that the transaction lacks
+     */
     public TypedTransaction<K, V> in(Transaction tx) {
+        if (!Fenced.of(tx).containsAll(Fenced.of(kv))) {
+            throw new IllegalStateException("the view has a fencing token that the transaction lacks, so its writes"
+                    + " would not be checked; start the transaction with db.withFences(token).transact(...)");
+        }
         return new TypedTransaction<>(tx, mapping);
     }
 

@@ -5,6 +5,7 @@ import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ratiskv.client.cache.NearCache;
 import io.ratiskv.client.fake.FakeMember;
@@ -123,6 +124,20 @@ class CallInTransactionTest {
                 }
             });
         }
+    }
+
+    @Test
+    void a_view_with_a_fencing_token_is_bound_only_to_a_transaction_that_has_it() {
+        Kv fenced = db.withFences(Fence.of(7));
+        TypedKv<String, String> jobs = fenced.view(Codec.TEXT, Codec.TEXT);
+
+        assertThatThrownBy(() -> db.transactWithoutResult(tx -> jobs.in(tx).put("a", "1")))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("withFences");
+        assertThat(db.get("a")).isEmpty();
+
+        fenced.transactWithoutResult(tx -> jobs.in(tx).put("a", "1"));
+        assertThat(db.get("a")).isPresent();
     }
 
     @Test

@@ -223,6 +223,9 @@ final class CommandApplier {
         fences.requireIssued(command, txn.revision());
         work.beginRefusable();
         byte[] answer = new CommandEvaluator(txn, this::leaseExists, queues, expiringKeys).evaluate(command);
+        if (storeFormat.getAsInt() >= LogFormat.COUNTED_OUTAGES) {
+            expiringKeys.requireNoneOverdue(txn);
+        }
         List<ProtectedRange> seen = List.of();
         if (!fences.isEmpty() || leaseTable.size() > 0) {
             List<KeyChange> changes = txn.changes();

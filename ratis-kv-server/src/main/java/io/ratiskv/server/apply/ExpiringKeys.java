@@ -39,6 +39,12 @@ final class ExpiringKeys {
     /** No caller waits for the response to an entry without commands. */
     static final int KEYS_PER_EMPTY_ENTRY = 256;
 
+    /** From log format 9, a key that has been due for longer than this shows a backlog. */
+    static final long OVERDUE_MILLIS = 1_000;
+
+    /** Reads wait for a backlog, so writes accept a few more milliseconds for each entry meanwhile. */
+    static final int KEYS_PER_LATE_ENTRY = 2_000;
+
     /** Deadlines are rounded up to this, because each read of the index first writes all buffered batches. */
     static final long TICK_MILLIS = 20;
 
@@ -166,6 +172,9 @@ final class ExpiringKeys {
         int keysLeft = commands.isEmpty()
                 ? KEYS_PER_EMPTY_ENTRY
                 : Math.min(KEYS_PER_ENTRY + ttlsOf(commands), KEYS_PER_ENTRY_MAX);
+        if (work.isLimited() && isOverdue(deadlineOf(next))) {
+            keysLeft = Math.max(keysLeft, KEYS_PER_LATE_ENTRY);
+        }
         long bytesLeft = work.isLimited() ? Long.MAX_VALUE : BYTES_PER_ENTRY;
         byte[] end = KeyLayout.row(INDEX_ROW, nowMillis + LOOK_AHEAD_MILLIS);
         List<byte[]> due = new ArrayList<>();
@@ -215,6 +224,21 @@ final class ExpiringKeys {
                 }
             });
         }
+    }
+
+    /** Rejects the running command if it has found a key of a backlog in a range. */
+    void requireNoneOverdue(WriteTxn txn) {
+        if (isOverdue(txn.scannedDeadlineMillis())) {
+            throw new Rejection(Error.newBuilder()
+                    .setCode(ErrorCode.CONFLICT)
+                    .setMessage("nothing was changed: a range has expired keys that are still being deleted; repeat the"
+                            + " request in a few seconds")
+                    .build());
+        }
+    }
+
+    private boolean isOverdue(long deadlineMillis) {
+        return deadlineMillis < nowMillis - OVERDUE_MILLIS;
     }
 
     /** Rejects the running command if it would exceed {@link #KEYS_MAX}. */

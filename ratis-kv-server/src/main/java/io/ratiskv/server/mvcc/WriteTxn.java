@@ -72,6 +72,7 @@ public final class WriteTxn {
     private final EntryWork work;
     private long commands;
     private long movedBytes;
+    private long scannedDeadlineMillis = Expiry.NEVER;
     private long rowBytes;
     private long changedBytes;
 
@@ -116,6 +117,12 @@ public final class WriteTxn {
         budget.begin();
         readMissing.clear();
         movedBytes = 0;
+        scannedDeadlineMillis = Expiry.NEVER;
+    }
+
+    /** The earliest deadline of the keys that the running command has read or compared in ranges of the newest state. */
+    public long scannedDeadlineMillis() {
+        return scannedDeadlineMillis;
     }
 
     /** The key's newest state, what the running command did included; null if it does not exist. */
@@ -213,7 +220,12 @@ public final class WriteTxn {
         }
         long at = revision <= 0 ? NEWEST : revision;
         try (VersionScanner scanner = scan(query.interval(), at).chargedTo(budget)) {
-            return new RangeScan(scanner, query, budget).next(Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
+            RangePage page =
+                    new RangeScan(scanner, query, budget).next(Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
+            if (at == NEWEST) {
+                scannedDeadlineMillis = Math.min(scannedDeadlineMillis, page.deadlineMillis());
+            }
+            return page;
         }
     }
 
@@ -241,6 +253,7 @@ public final class WriteTxn {
         try (VersionScanner scanner = scan(interval, NEWEST).chargedTo(budget)) {
             while (scanner.next()) {
                 budget.visit();
+                scannedDeadlineMillis = Math.min(scannedDeadlineMillis, scanner.deadlineMillis());
                 if (!test.test(scanner.get())) {
                     return false;
                 }

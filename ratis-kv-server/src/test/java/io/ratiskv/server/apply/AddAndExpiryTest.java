@@ -175,6 +175,21 @@ class AddAndExpiryTest {
     }
 
     @Test
+    void a_backlog_is_deleted_in_larger_steps_and_refuses_the_commands_that_find_it_in_a_range() {
+        for (String prefix : List.of("a", "b", "c", "d", "e")) {
+            apply(many(prefix, ExpiringKeys.KEYS_PER_LATE_ENTRY / 4, 1_000));
+        }
+        Command read = command("txn { success { range { key: 'e' range_end: 'f' count_only: true } } }");
+        Command compare = command("txn { compare { key: 'e' range_end: 'f' result: GREATER } }");
+        nowMillis = 1_001 + ExpiringKeys.OVERDUE_MILLIS;
+
+        assertThat(apply(read, compare, command("txn { success { range { key: 'a' range_end: 'e' } } }")))
+                .extracting(answer -> answer.getError().getCode())
+                .containsExactly(ErrorCode.CONFLICT, ErrorCode.CONFLICT, ErrorCode.ERROR_UNSPECIFIED);
+        assertThat(apply(read, compare)).allMatch(Response::hasTxn);
+    }
+
+    @Test
     void an_outage_counts_once_by_its_least_length_and_not_against_leases() {
         measure(0, 20, false);
         apply(expiring("short", 30_000), expiring("long", 100_000));

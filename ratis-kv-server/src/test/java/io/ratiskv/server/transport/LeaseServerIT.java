@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LeaseServerIT {
     private static final int MEMBERS = 3;
     private static final long TTL_MS = 3_000;
-    /** Takes about 80 entries to delete. */
+    /** Takes at least ten entries to delete. */
     private static final int BACKLOG = 20_000;
 
     private static final long MEASURING_ERROR_MS = 500;

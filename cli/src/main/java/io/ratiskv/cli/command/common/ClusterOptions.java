@@ -37,6 +37,10 @@ public final class ClusterOptions {
 
     /** Returns the cluster in the selected directory, which must exist. */
     public ClusterProcesses cluster(Session session) {
+        if (session.givenOptions().containsKey("--endpoints")) {
+            throw new UsageException("nothing was done: this command stops local processes, which --endpoints does not"
+                    + " select; omit it, or name the cluster's directory with --dir instead");
+        }
         return clusterIn(directory(session), "--dir");
     }
 

@@ -195,7 +195,9 @@ public final class Errors {
             case DELIVERY_GONE -> new DeliveryGoneException(message, id);
             case FENCE_STALE, FENCE_REQUIRED -> new FenceException(message, key, error.getActual(), id);
             case DUPLICATE_KEY -> new DuplicateKeyException(message, key, id);
-            case CONFLICT -> new ConflictException(message + "; the key is " + key, key, error.getRevision(), id);
+            case CONFLICT ->
+                new ConflictException(
+                        key.isEmpty() ? message : message + "; the key is " + key, key, error.getRevision(), id);
             case SESSION_NOT_FOUND -> new SessionExpiredException(message, outcome, id);
             // Sent only for a write that was not applied before the session was taken over, and so never will be.
             case SESSION_FENCED -> new SessionFencedException(message, Outcome.NOT_APPLIED, id);

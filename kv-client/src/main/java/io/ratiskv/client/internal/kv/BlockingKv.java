@@ -24,6 +24,7 @@ import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.Cluster;
 import io.ratiskv.client.internal.cluster.Commit;
 import io.ratiskv.client.internal.codec.KeyRpcs;
+import io.ratiskv.client.internal.local.Fenced;
 import io.ratiskv.client.internal.local.TypedWatch;
 import io.ratiskv.client.internal.support.Durations;
 import io.ratiskv.client.internal.watch.ListeningWatch;
@@ -33,13 +34,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Kv} with blocking calls. A view holds only the options of its calls. */
-public class BlockingKv implements Kv, TypedWatch.Source {
+public class BlockingKv implements Kv, TypedWatch.Source, Fenced {
     protected final Cluster cluster;
     protected final CallOptions options;
 
     protected BlockingKv(Cluster cluster, CallOptions options) {
         this.cluster = cluster;
         this.options = options;
+    }
+
+    @Override
+    public List<Fence> fences() {
+        return options.fences();
     }
 
     @Override

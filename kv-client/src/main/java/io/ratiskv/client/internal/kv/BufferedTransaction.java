@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.ratiskv.client.AbstractTransaction;
 import io.ratiskv.client.CompactedException;
 import io.ratiskv.client.Delete;
+import io.ratiskv.client.Fence;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvException;
@@ -17,6 +18,7 @@ import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.internal.cluster.BlockingCalls;
 import io.ratiskv.client.internal.cluster.Commit;
 import io.ratiskv.client.internal.local.DeletedKeys;
+import io.ratiskv.client.internal.local.Fenced;
 import io.ratiskv.client.internal.support.Locks;
 import io.ratiskv.client.internal.support.TransactionThread;
 import io.ratiskv.protocol.Protocol;
@@ -37,7 +39,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** Buffers one attempt of a transaction: the ranges that it read, their revision, and its writes by key. */
-public final class BufferedTransaction extends AbstractTransaction {
+public final class BufferedTransaction extends AbstractTransaction implements Fenced {
     /** Reads the store, as {@link BatchRead} does. It is called by one thread at a time, and not after the end. */
     public interface Store {
         List<RangeResult> read(List<Range> wanted, List<Range> optional);
@@ -53,6 +55,7 @@ public final class BufferedTransaction extends AbstractTransaction {
     private final List<Settlement> settlements = new ArrayList<>();
 
     private final List<KvException> failures = new CopyOnWriteArrayList<>();
+    private volatile List<Fence> fences = List.of();
     private volatile boolean closed;
     private volatile boolean hasReturned;
 
@@ -71,6 +74,16 @@ public final class BufferedTransaction extends AbstractTransaction {
     public BufferedTransaction(Store store, List<Range> expected) {
         this.store = store;
         this.expected = new LinkedHashSet<>(expected);
+    }
+
+    /** Records the tokens that the commit will carry. */
+    void commitsWith(List<Fence> tokens) {
+        fences = tokens;
+    }
+
+    @Override
+    public List<Fence> fences() {
+        return fences;
     }
 
     @Override

@@ -103,6 +103,7 @@ public final class TransactionRunner<T extends @Nullable Object> {
             long history = cluster.historyChanges();
             BufferedTransaction tx =
                     new BufferedTransaction((wanted, optional) -> read(wanted, optional, history), fetched);
+            tx.commitsWith(options.fences());
             try {
                 T value = TransactionThread.inside(cluster, () -> runBody(tx));
 
