@@ -6,13 +6,14 @@ import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a transaction from succeeding with a key that had expired before it began. Its snapshot can contain such
  * keys while the members delete a backlog, and only its first read waits for that. The client's clock selects what to
- * check, and a linearizable read decides. Thread-safe.
+ * check, and a linearizable read decides.
  */
 final class OverdueKeys {
     /** Without a backlog, keys are deleted within a small part of this. */
@@ -21,30 +22,27 @@ final class OverdueKeys {
     private final Instant expiredBefore = Instant.now().minusMillis(GRACE_MILLIS);
 
     /** Keys are deleted in the order of their deadlines, so the last one stands for all. */
-    private @Nullable KeyValue last;
+    private final AtomicReference<@Nullable KeyValue> last = new AtomicReference<>();
 
-    private Instant lastExpiry = Instant.MIN;
-
-    synchronized void note(List<RangeResult> results) {
+    /** Is called by one thread at a time. */
+    void note(List<RangeResult> results) {
         for (RangeResult result : results) {
             for (KeyValue entry : result.entries()) {
-                Instant expiry = entry.expiresAt().orElse(Instant.MAX);
-                if (expiry.isBefore(expiredBefore) && expiry.isAfter(lastExpiry)) {
-                    last = entry;
-                    lastExpiry = expiry;
+                if (expiryOf(entry).isBefore(expiredBefore)) {
+                    KeyValue known = last.get();
+                    last.set(known == null || expiryOf(entry).isAfter(expiryOf(known)) ? entry : known);
                 }
             }
         }
     }
 
+    private static Instant expiryOf(KeyValue entry) {
+        return entry.expiresAt().orElse(Instant.MAX);
+    }
+
     /** Throws a conflict if a key that seemed to have expired is gone. Then starts afresh, for the next attempt. */
     void requireNone(Function<Range, RangeResult> newest) {
-        KeyValue seen;
-        synchronized (this) {
-            seen = last;
-            last = null;
-            lastExpiry = Instant.MIN;
-        }
+        KeyValue seen = last.getAndSet(null);
         if (seen == null) {
             return;
         }
