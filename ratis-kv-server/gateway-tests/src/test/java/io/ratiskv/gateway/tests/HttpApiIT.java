@@ -15,6 +15,7 @@ import io.ratiskv.client.Put;
 import io.ratiskv.client.QueueInfo;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.Txn;
+import io.ratiskv.client.Unrouted;
 import io.ratiskv.client.recipes.FencedLock;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.GatewayProcess;
@@ -474,6 +475,9 @@ class HttpApiIT {
         api.ok("DELETE" + binding, "");
         assertThat(api.call("POST /v1/topics/news/messages", "{" + message).problem())
                 .isEqualTo("409 no-binding");
+        db.queues().defineTopic("news", Unrouted.DISCARD);
+        assertThat(api.ok("POST /v1/topics/news/messages", "{" + message).at("/queues"))
+                .isEqualTo("0");
     }
 
     @Test
@@ -930,6 +934,7 @@ class HttpApiIT {
         api.ok("PUT /v1/topics/named/bindings/named", "");
         api.ok("PUT /v1/protected/named/p/", "");
         db.put("named/a", "1");
+        db.queues().defineTopic("nowhere", Unrouted.DISCARD);
         String nowhere = "{'topic': 'nowhere', 'body': '', 'messageId': 'new'}";
         String put = "{'key': 'named/b', 'value': ''}";
         String holds = "{'key': 'named/a', 'value': '1'}, {'key': 'named/b', 'revision': '0'}";
