@@ -175,7 +175,7 @@ final class NewerFormatIT {
             Files.writeString(
                     kvctl.cluster().resolve("cluster.properties"),
                     "cluster.id=local\nnodes=1\nbase.port=" + member.clientPort());
-            asksForUpgrade(6, "up");
+            asksForUpgrade(6, "up --dir=cluster");
         } finally {
             member.start().awaitReady();
         }

@@ -1,12 +1,13 @@
 package io.ratiskv.cli.local;
 
-import io.ratiskv.protocol.platform.FileTrees;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
 /** Manages the process and files of one local member. */
@@ -38,8 +39,12 @@ public final class LocalMember extends LocalProcess {
     @Override
     ProcessHandle start(List<String> command) {
         try {
-            Files.createDirectories(directory);
-            Files.createDirectories(data(), FileTrees.ownerOnly(data()));
+            Files.createDirectories(data());
+            // The member would leave the group its access, and on macOS all users share one.
+            PosixFileAttributeView view = Files.getFileAttributeView(data(), PosixFileAttributeView.class);
+            if (view != null) {
+                view.setPermissions(PosixFilePermissions.fromString("rwx------"));
+            }
         } catch (IOException e) {
             throw new LocalClusterException("cannot start " + name() + ": " + e.getMessage(), e);
         }

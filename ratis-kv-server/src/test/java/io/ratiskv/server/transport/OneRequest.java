@@ -33,8 +33,8 @@ public final class OneRequest {
 
     /** Returns whether the member leads and now has the queue. */
     public static boolean defineQueue(int clientPort, String name) throws IOException {
-        QueueRequest.Builder define =
-                QueueRequest.newBuilder().setDefine(QueueSpec.newBuilder().setName(name));
+        QueueRequest.Builder define = QueueRequest.newBuilder()
+                .setDefine(QueueSpec.newBuilder().setName(name).setDeadHoldsGroup(true));
         return send(clientPort, Request.newBuilder().setQueue(define)).hasQueue();
     }
 }
