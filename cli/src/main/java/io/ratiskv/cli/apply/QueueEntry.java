@@ -68,7 +68,7 @@ final class QueueEntry {
     /** States {@code hold-groups}. If the entry omits it, an existing queue does not begin to block its groups. */
     static QueueSpec complete(QueueSpec entry, @Nullable QueueSpec present) {
         boolean isStated = entry.stated().contains(QueueSpec.Setting.HOLDS_GROUPS);
-        return entry.holdingGroups(isStated || present == null ? entry.holdsGroups() : present.holdsGroups());
+        return entry.holdingGroups((isStated || present == null) ? entry.holdsGroups() : present.holdsGroups());
     }
 
     private static Duration time(String text) {
