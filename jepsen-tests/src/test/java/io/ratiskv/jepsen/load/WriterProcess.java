@@ -17,6 +17,7 @@ import io.ratiskv.client.recipes.FencedLock;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.ServerCommand;
 import io.ratiskv.jepsen.cluster.ServerProcess;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,11 +27,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.spi.ToolProvider;
 import org.HdrHistogram.Histogram;
 
 /**
  * A client in a separate JVM that continuously writes keys and reads each one back. It uses only the API of the
- * previous release, so that it can run with the client library of either build.
+ * previous release, so that it can be compiled with the client library of either build.
  */
 public final class WriterProcess implements AutoCloseable {
     private static final int WRITES_PER_SECOND = 100;
@@ -76,7 +78,10 @@ public final class WriterProcess implements AutoCloseable {
                 main.getName(),
                 List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
                 arguments,
-                ServerCommand.classesOf(Main.class) + ServerCommand.classesOf(Histogram.class) + clientClassPath));
+                compiledFor(clientClassPath, cluster.directory().resolve(name + "-classes"))
+                        + ServerCommand.classesOf(Main.class)
+                        + ServerCommand.classesOf(Histogram.class)
+                        + clientClassPath));
         try {
             await(name + " to write")
                     .atMost(TIMEOUT)
@@ -86,6 +91,17 @@ public final class WriterProcess implements AutoCloseable {
             throw e;
         }
         return new WriterProcess(name, process);
+    }
+
+    /** Releases share the source of programs, but not their classes. Returns the start of a class path. */
+    private static String compiledFor(String clientClassPath, Path classes) {
+        String source = "src/test/java/" + WriterProcess.class.getName().replace('.', '/') + ".java";
+        String libraries = clientClassPath + File.pathSeparator + System.getProperty("java.class.path");
+        int exitCode = ToolProvider.findFirst("javac")
+                .orElseThrow()
+                .run(System.out, System.err, "-proc:none", "-cp", libraries, "-d", classes.toString(), source);
+        assertThat(exitCode).as("the exit code of javac").isZero();
+        return classes + File.pathSeparator;
     }
 
     /** Stops the writer, prints its statistics and fails if any of its requests failed. */
