@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -84,6 +85,25 @@ public record ServerCommand(String mainClass, List<String> jvmFlags, List<String
         return Path.of(URI.create(
                         type.getProtectionDomain().getCodeSource().getLocation().toString()))
                 + File.pathSeparator;
+    }
+
+    /**
+     * Compiles classes of the current module again for the libraries of another release, which accept the same source
+     * but not the same class files. Returns the start of a class path.
+     *
+     * @param tree {@code main} or {@code test}
+     */
+    public static String recompiled(String libraries, Path directory, String tree, Class<?>... types) {
+        List<String> arguments = new ArrayList<>(List.of("-proc:none", "-parameters", "-d", directory.toString()));
+        arguments.addAll(List.of("-cp", libraries + File.pathSeparator + ownClassPath()));
+        for (Class<?> type : types) {
+            arguments.add("src/" + tree + "/java/" + type.getName().replace('.', '/') + ".java");
+        }
+        if (ToolProvider.findFirst("javac").orElseThrow().run(System.out, System.err, arguments.toArray(String[]::new))
+                != 0) {
+            throw new IllegalStateException("cannot compile " + List.of(types) + " with " + libraries);
+        }
+        return directory + File.pathSeparator;
     }
 
     /** Whether the class can be found on this JVM's class path. Does not initialise it. */

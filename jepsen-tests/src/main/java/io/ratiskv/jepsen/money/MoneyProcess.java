@@ -151,9 +151,11 @@ final class MoneyProcess implements AutoCloseable {
         Stream<String> libraries = Stream.of(ServerCommand.ownClassPath().split(File.pathSeparator))
                 .filter(entry ->
                         APPLICATION_JARS.matcher(new File(entry).getName()).matches());
-        return ServerCommand.classesOf(MoneyService.class)
-                + Stream.concat(libraries, Stream.of(oldBuild.orElseThrow().classPath()))
-                        .collect(Collectors.joining(File.pathSeparator));
+        String jars = Stream.concat(libraries, Stream.of(oldBuild.orElseThrow().classPath()))
+                .collect(Collectors.joining(File.pathSeparator));
+        return ServerCommand.recompiled(jars, process.logFile().resolveSibling("classes"), "main", Observed.class)
+                + ServerCommand.classesOf(MoneyService.class)
+                + jars;
     }
 
     /** Returns whether it has started, which takes a while on a busy machine. */

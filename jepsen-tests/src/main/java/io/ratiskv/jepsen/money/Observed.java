@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.money;
 
+import io.ratiskv.client.Compare;
 import io.ratiskv.client.Kv;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Op;
@@ -104,12 +105,11 @@ final class Observed {
     }
 
     private static Txn withoutFence(Txn txn) {
-        return Txn.of(
-                txn.compares().stream()
+        return Txn.when(txn.compares().stream()
                         .filter(compare -> !compare.keys().start().utf8().startsWith(PROCESSES))
-                        .toList(),
-                txn.success(),
-                txn.failure());
+                        .toArray(Compare[]::new))
+                .then(txn.success().toArray(Op[]::new))
+                .otherwise(txn.failure().toArray(Op[]::new));
     }
 
     private interface Action {

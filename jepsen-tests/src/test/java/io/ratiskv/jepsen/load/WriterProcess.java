@@ -17,7 +17,6 @@ import io.ratiskv.client.recipes.FencedLock;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.ServerCommand;
 import io.ratiskv.jepsen.cluster.ServerProcess;
-import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.spi.ToolProvider;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -78,7 +76,11 @@ public final class WriterProcess implements AutoCloseable {
                 main.getName(),
                 List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
                 arguments,
-                compiledFor(clientClassPath, cluster.directory().resolve(name + "-classes"))
+                ServerCommand.recompiled(
+                                clientClassPath,
+                                cluster.directory().resolve(name + "-classes"),
+                                "test",
+                                WriterProcess.class)
                         + ServerCommand.classesOf(Main.class)
                         + ServerCommand.classesOf(Histogram.class)
                         + clientClassPath));
@@ -91,17 +93,6 @@ public final class WriterProcess implements AutoCloseable {
             throw e;
         }
         return new WriterProcess(name, process);
-    }
-
-    /** Releases share the source of programs, but not their classes. Returns the start of a class path. */
-    private static String compiledFor(String clientClassPath, Path classes) {
-        String source = "src/test/java/" + WriterProcess.class.getName().replace('.', '/') + ".java";
-        String libraries = clientClassPath + File.pathSeparator + System.getProperty("java.class.path");
-        int exitCode = ToolProvider.findFirst("javac")
-                .orElseThrow()
-                .run(System.out, System.err, "-proc:none", "-cp", libraries, "-d", classes.toString(), source);
-        assertThat(exitCode).as("the exit code of javac").isZero();
-        return classes + File.pathSeparator;
     }
 
     /** Stops the writer, prints its statistics and fails if any of its requests failed. */

@@ -66,7 +66,10 @@ final class Service implements AutoCloseable {
         String jars = jars(release);
         List<String> flags = new ArrayList<>(Jvms.FRUGAL);
         flags.addAll(List.of("-Xms32m", "-Xmx160m"));
-        String classPath = jars + File.pathSeparator + ServerCommand.classesOf(main);
+        String classPath = jars
+                + File.pathSeparator
+                + ServerCommand.recompiled(jars, directory.resolve(name + "-classes-" + deployments), "test", main)
+                + ServerCommand.classesOf(main);
         instance.start(new ServerCommand(main.getName(), flags, arguments, classPath)
                 .with("--server.address=127.0.0.1", "--server.port=" + port));
         Await.until(name + " to become ready; see " + instance.logFile(), () -> {
